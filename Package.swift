@@ -294,6 +294,12 @@ let features: [Target] = [
             "Metrics", "RegistryStore", "ServerRuntime", "Settings", "Logging", "NIOCore", "NIOPosix",
         ]),
     module(
+        "Features/Sites",
+        [
+            "APISupport", "Basics", "DNSServer", "FeatureAPI", "HTTPClient", "HTTPServer", "JSON", "Metrics",
+            "RegistryStore", "ServerRuntime", "Settings", "Logging", "NIOCore", "NIOHTTP1", "ServiceLifecycle",
+        ]),
+    module(
         "Features/Telemetry",
         [
             "Basics", "DNSServer", "DNSWire", "FeatureAPI", "HTTPClient", "HTTPServer", "JSON", "Metrics",
@@ -321,6 +327,7 @@ let optionalFeatures: [(trait: Trait, modules: [String])] = [
     (.trait(name: "Eureka", description: "Eureka's API and its mirror."), ["Discovery", "EurekaAPI"]),
     (.trait(name: "ExternalStores", description: "etcd or Redis as the store."), ["EtcdStore", "RedisStore"]),
     (.trait(name: "HostsFiles", description: "Hosts files and blocklists."), ["DNSHosts"]),
+    (.trait(name: "Sites", description: "Exporting services to other sites, and following theirs."), ["Sites"]),
     (.trait(name: "Telemetry", description: "The query log, dnstap and traces."), ["Telemetry"]),
 ]
 
@@ -477,7 +484,7 @@ let testTargets: [Target] = [
             "DNSZones", "Dashboard", "Discovery", "DockerSource", "EtcdAPI", "EtcdStore", "EurekaAPI", "FeatureAPI",
             "Files", "GRPC", "HTTPAdmin", "HTTPClient", "HTTPServer", "HealthChecks", "History", "JSON", "Memberlist",
             "Metrics", "RESP", "RedisStore", "RegdnsTestKit", "RegistryClient", "RegistryService", "RegistryStore",
-            "Replication",
+            "Replication", "Sites",
             "SSDPSource", "ServerRuntime", "Settings", "Telemetry", "regdns", "ArgumentParser", "Logging", "NIOCore",
             "NIOHTTP1", "NIOPosix", "ServiceLifecycle",
         ]),

@@ -42,6 +42,7 @@ from harness.policy import policy  # noqa: E402
 from harness.process import BenchError, cpu_plan  # noqa: E402
 from harness.report import Report  # noqa: E402
 from harness.service import service  # noqa: E402
+from harness.sites import sites  # noqa: E402
 from harness.starter import Starter  # noqa: E402
 from harness.tcp import tcp  # noqa: E402
 from harness.transfer import transfer  # noqa: E402
@@ -52,7 +53,7 @@ from harness.zones import zones  # noqa: E402
 
 ROOT = Path(__file__).resolve().parent.parent
 SECTIONS = {section.__name__: section for section in (
-    alternatives, names, service, policy, locality, missing, tcp, forward, cachemiss, outage, encrypted, hosts,
+    alternatives, names, service, policy, locality, sites, missing, tcp, forward, cachemiss, outage, encrypted, hosts,
     dnssec, transfer, churn, heartbeats, etcd, writes, history,
     eureka, discovery, fleet, memory, restart, fresh, zones, checks, growth, gossip,
     xdp, kubernetes)}

@@ -20,7 +20,7 @@ SIGNED_ZONE = """$TTL 60
 @ RRSIG SOA 13 2 60 20900101000000 20200101000000 1 signed.test. AAAA
 """
 # The flags of the servers. Paths are relative to their temporary directory, and {...} is an address on loopback.
-PLAIN = "--node plain --gossip 127.0.0.1:0 --gossip-profile fast --etcd 127.0.0.1:0"
+PLAIN = "--node plain --gossip 127.0.0.1:0 --gossip-profile fast --etcd 127.0.0.1:0 --site a --export web"
 FULL = """
     --node full --gossip 127.0.0.1:0 --gossip-profile fast --join {gossip} --data-dir data --memory-limit 1GiB
     --etcd 127.0.0.1:0 --metrics 127.0.0.1:0 --dns-tls 127.0.0.1:0 --dns-https 127.0.0.1:0
@@ -32,6 +32,7 @@ FULL = """
 """
 # The etcd port of the plain server is the store.
 ETCD_STORE = "--store etcd --store-address {etcd} --etcd 127.0.0.1:0"
+FOLLOWER = "--site b --peer-site a=http://{http}"
 # These features export their metrics even if their peer never responds.
 WAITING = """
     --http {http} --store redis --store-address redis://{silent} --traces http://{silent}
@@ -169,15 +170,18 @@ def collect(binary: Path, sources: Path) -> list[Metric]:
         plain = servers.addresses(launched)
         launched = servers.launch(FULL.format(**plain))
         etcd = servers.addresses(servers.launch(ETCD_STORE.format(**plain)))
+        follower = servers.addresses(servers.launch(FOLLOWER.format(**plain)))
         full = servers.addresses(launched)
 
         # Some metrics have no samples until something has happened.
         servers.run(f"add web 192.0.2.1:80 --lease never --server {plain['http']}")
+        servers.run(f"policy web --site-failover a --server {follower['http']}")
         servers.run(f"lookup external.test --dns {full['dns']}")
         request(plain["etcd"], "/v2/keys/skydns/local/skydns/invalid?value=invalid", "PUT")
         servers.run(f"status --server {full['etcd']}")  # The TLS handshake fails: the certificate is self-signed.
 
         stores = {full["metrics"]: "memory", plain["http"]: "memory", etcd["http"]: "etcd", waiting: "redis"}
+        stores[follower["http"]] = "memory"
         metrics = scrape_until_complete(stores, declared)
         if unknown := sorted(metric.name for metric in metrics if not spellings(metric.name) & declared):
             raise SystemExit(f"cannot find the declarations of {unknown}; update the patterns in {__file__}")

@@ -30,6 +30,7 @@ METRIC_SECTIONS = {
     "registry": "registry history",
     "health": "health check",
     "sources": "catalog ssdp",
+    "sites": "site",
     "dns": "dns",
     "encrypted dns": "dns_tls dns_https",
     "dnssec": "dnssec zone_signature",
@@ -51,7 +52,7 @@ METRIC_SECTIONS = {
 # have a sample for each possible value.
 OPEN_LABELS = """
     code compiler file method namespace node operation secondary server service version zone
-    regdns_catalog_:source regdns_etcd_handshakes_failed_total:event
+    regdns_catalog_:source regdns_site_:peer regdns_etcd_handshakes_failed_total:event
 """.split()
 
 

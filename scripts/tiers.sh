@@ -12,7 +12,7 @@ quick_regdns_suites=(Cluster DevelopmentBuild GettingStarted MemoryLimit Reload 
 # These compare exact lists of flags, variables, routes and output fields, which many changes must update.
 quick_regdns_suites+=(APIDescription DropInVariable OutputPage SettingValues TenantRoutes)
 
-# `make test-more` runs only these files of six suites. `make test-long` runs all of their files.
+# `make test-more` runs only these files of these suites. `make test-long` runs all of their files.
 health=health/test_api,test_backup,test_cli,test_clones,test_consul,test_etcd_watch,test_policies,test_probes
 authoritative=authoritative/test_dnssec_validation,test_dnssec_presigned,test_dnssec_forwarding,test_tsig,test_updates
 authoritative+=,test_kea,test_transfer_content,test_transfer_protocol,test_incomplete_node
@@ -20,12 +20,13 @@ integrations=integrations/test_clients,test_long_keys,test_prometheus,test_repea
 backup=backup/test_restore,test_full_servers
 changes=changes/test_set,test_down,test_restore,test_history,test_history_nodes,test_undo
 locality=locality/test_dns,test_apis,test_drill,test_min_local
+sites=sites/test_names,test_failover,test_links,test_access,test_drill
 
 # The conformance suites of each tier, in two lanes of about the same duration. `make test-long` runs the others.
 quick_lanes=('released xdp archive' 'skydns amalgam8 compliance')
 more_lanes=(
     "malformed manual $health monitoring kubernetes amalgam8-clients $authoritative outages $locality"
-    "openapi redis eureka consul resolver crash docker credentials $integrations $backup membership $changes"
+    "openapi redis eureka consul resolver crash docker credentials $integrations $backup membership $changes $sites"
 )
 
 # The tiers retry a failure once (retry.sh), but not in the tests and suites that look for lost data or use seeded input,

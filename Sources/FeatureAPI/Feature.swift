@@ -64,6 +64,7 @@ package enum SettingHeading: String, Sendable {
     case access = "Access control"
     case storage = "Storage"
     case cluster = "Cluster"
+    case sites = "Sites"
     case discovery = "Discovery sources"
     case operations = "Logging and operations"
 }

@@ -32,6 +32,8 @@ package final class Server {
     package var forwarderTaps: [QueryRecorderFactory] = []
     /// The domains whose names come from features, usually each a `ProvidedDomain`. See `Feature.domain`.
     package var nameSchemes: [any NameScheme] = []
+    /// Nil without `--site`.
+    package var sites: PeerSites?
     /// Where an external etcd cluster stores the entries of features, such as directory markers.
     package var etcdKeyMappings: [MirrorKeyMapping] = []
 

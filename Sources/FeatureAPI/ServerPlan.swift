@@ -60,7 +60,7 @@ package struct ServerPlan: Sendable {
     package var maxOutgoingSockets: [@Sendable (MemoryPlan) -> Int] = []
     /// The shares of the memory limit that only features use. A feature that is on removes its own.
     package var unusedMemory: Set<MemoryShare> = [
-        .journal, .sync, .etcdKeyspace, .kubernetesDNS, .dohBuffers, .transferJournal,
+        .journal, .sync, .etcdKeyspace, .kubernetesDNS, .dohBuffers, .transferJournal, .siteCopies,
     ]
     /// What the APIs declare about their entries in the store.
     package var apiProfiles: [APIProfile] = []

@@ -44,6 +44,9 @@ import Persistence
 #if HostsFiles
     import DNSHosts
 #endif
+#if Sites
+    import Sites
+#endif
 #if Telemetry
     import Telemetry
 #endif
@@ -86,6 +89,9 @@ enum Features {
         #endif
         #if Discovery
             list += [SourceFeature<ConsulDiscovery>.self, SourceFeature<SSDPDiscovery>.self]
+        #endif
+        #if Sites
+            list += [SitesFeature.self]
         #endif
         #if Consul
             list += [ConsulFeature.self]

@@ -1,5 +1,6 @@
 import APISupport
 import ConsulAPI
+import DNSServer
 import DNSWire
 import Dashboard
 import EtcdAPI
@@ -16,6 +17,7 @@ import RegistryStore
 @testable import AccessControl
 @testable import BackupAPI
 @testable import SSDPSource
+@testable import Sites
 @testable import regdns
 
 /// Builds a route table with every API on the HTTP port.
@@ -40,6 +42,9 @@ enum AllRoutes {
         LookupAPI { query, namespace, _ in
             .object([("name", .string(query.name)), ("of", .string(namespace.tenant))])
         }.addRoutes(to: &table)
+        let tenant = Tenant(.default, domain: try OwnerName("skydns.local"))
+        let view = DNSView(configuration: ViewConfiguration(tenant), layout: registry.layout)
+        ExportAPI(site: "east", patterns: ["*"], registry: registry, view: view).addRoutes(to: &table)
         OpenAPIHandler().addRoutes(to: &table)
         ClusterAPI(control: NoCluster(), counters: counters).addRoutes(to: &table)
         EurekaAPI(
@@ -82,6 +87,6 @@ enum AllRoutes {
         "OpenAPIHandler.swift", "EtcdTenants+HTTP.swift", "EurekaAPI.swift", "LookupAPI.swift", "OperationsAPI.swift",
         "SSDPAPI.swift", "BackupAPI.swift", "HealthAPI.swift", "PoliciesAPI.swift",
         "RecordsAPI.swift", "InstanceLists.swift", "PrometheusAPI.swift", "RevocationAPI.swift", "ServicesAPI.swift",
-        "ChangeHistory+Routes.swift", "UndoAPI.swift",
+        "ChangeHistory+Routes.swift", "UndoAPI.swift", "ExportAPI.swift",
     ]
 }

@@ -63,7 +63,7 @@ struct ReloadTests {
             "cookie-secret": "e5e973e5a6b2a43f48e7dc849e37bfcf", "nsid": "ns1",
             "locality-network": "10.0.0.0/8=eu/a", "trusted-resolvers": "10.0.0.0/8",
             "dns-tls-cert": "\(folder)/cert", "dns-tls-key": "\(folder)/key", "http-dns-query": "false",
-            "dns-client-connections": "8",
+            "dns-client-connections": "8", "export": "web",
             "hosts": "\(folder)/hosts", "hosts-ttl": "5", "subtree-answers": "false", "ptr-names": "service",
             "plain-names": "exact",
             "blocklist": "\(folder)/hosts", "allowlist": "\(folder)/hosts",

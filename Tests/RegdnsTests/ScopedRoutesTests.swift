@@ -14,7 +14,7 @@ struct ScopedRoutesTests {
         func authenticate(_ credentials: Credentials) -> Deferred<AuthenticationVerdict> {
             guard credentials != .token("full") else { return .now(.namespace(.default)) }
             let scope = TokenScope(services: ["other*"], keyPrefixes: ["/other/"], isReadOnly: false)
-            return .now(.accepted(Identity(in: .default, scope: scope)))
+            return .now(.accepted(Identity(in: .default, scope: credentials == .token("site") ? .sitePeer : scope)))
         }
     }
 
@@ -106,11 +106,24 @@ struct ScopedRoutesTests {
         }
         for (_, pattern, operation) in routes where operation.access == .tenant {
             let checksWrites = ["Etcd", "ConsulTransaction"].contains(operation.name)
+            let otherwise: APISupport.Operation.ScopedTokens = operation.name == "FollowSite" ? .sitePeers : .rejected
             let expected: APISupport.Operation.ScopedTokens =
-                checksWrites ? .admittedWithAnyMethod : reviewed.contains(operation.name) ? .admitted : .rejected
+                checksWrites ? .admittedWithAnyMethod : reviewed.contains(operation.name) ? .admitted : otherwise
             #expect(operation.scopedTokens == expected, "\(operation.name) at \(pattern)")
         }
         #expect(Set(reviewed).subtracting(routes.map(\.target.name)).isEmpty)
+    }
+
+    @Test("Another site's token can read only the exports")
+    func sitePeerToken() async throws {
+        for (method, pattern, operation) in routes where operation.access == .tenant && !operation.isForOperators {
+            let route = "\(method?.text ?? "*") \(pattern)"
+            for request in try #require(TenantRoutesTests.requests[route], "\(route)") {
+                let path = request.path.replacing("/mine/", with: "/site/")
+                let response = await send(method ?? .get, path, request.body, type: request.type, token: "site")
+                #expect(response.status == (operation.name == "FollowSite" ? .ok : .forbidden), "\(route)")
+            }
+        }
     }
 
     @Test("A route that was added later is closed")

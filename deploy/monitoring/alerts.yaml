@@ -208,6 +208,28 @@ groups:
             are not picked up. `regdns status` and `/api/v1/sources` show the error.
           runbook: docs/reference/alerts.md#regdnssourcelost
 
+      - alert: RegdnsPeerSiteLost
+        expr: regdns_site_peer_lag_seconds > 60
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: regdns on {{ $labels.instance }} is disconnected from the site {{ $labels.peer }}
+          description: >-
+            The node's copy of that site is stale, and after `--peer-site-max-stale` no service fails over to it.
+            `regdns status` shows the error, such as an expired token or a copy that does not fit in memory.
+          runbook: docs/reference/alerts.md#regdnspeersitelost
+
+      - alert: RegdnsServiceFailedOver
+        expr: max by (job, service, peer) (regdns_site_failed_over) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.service }} in {{ $labels.job }} has failed over to the site {{ $labels.peer }}"
+          description: >-
+            The service has no healthy local instance, so its clients use another site.
+            `regdns lookup --explain` shows why the local instances are omitted.
+          runbook: docs/reference/alerts.md#regdnsservicefailedover
+
       - alert: RegdnsInstancesCritical
         expr: max by (job) (regdns_health_instances{state="critical"}) > 0
         for: 15m

@@ -31,7 +31,7 @@ extension AccessControl: EtcdAuthenticator {
     /// Also applies the namespace's quota.
     private func admission(_ verdict: AuthenticationVerdict) -> EtcdAdmission {
         if case .unavailable = verdict { return .busy }
-        guard let identity = verdict.identity else { return .refused }
+        guard let identity = verdict.identity, identity.scope?.isSitePeer != true else { return .refused }
         if let namespace = identity.namespace, let quota = rules.quota, !quota.admits(namespace) { return .busy }
         return .admitted(identity)
     }

@@ -23,15 +23,7 @@ package struct ConsulDiscovery: DiscoverySource {
         }
         self.addresses = addresses
         let remedy = "use a file that contains only the token"
-        guard let file = SecretFile(Self.token, values, remedy: remedy) else {
-            token = nil
-            return
-        }
-        let bytes = try file.read()
-        guard bytes.allSatisfy({ 0x21...0x7e ~= $0 }) else {
-            throw file.error("contains spaces or non-ASCII characters")
-        }
-        token = String(decoding: bytes, as: UTF8.self)
+        token = try SecretFile(Self.token, values, remedy: remedy)?.readToken()
     }
 
     package func makeSource(_ context: SourceContext) -> RunningSource {

@@ -14,7 +14,8 @@ extension DashboardAPI {
         let address = ListAddress(.service, [("name", name), ("ns", pageRequest.namespaceParameter(namespace))])
         let content = ServicePage(
             pageRequest: pageRequest, service: name, names: names, policy: policy,
-            routing: routing, loss: registry.downService(name, in: namespace),
+            routing: routing, failoverSite: served?.failoverSite(of: name, in: namespace),
+            loss: registry.downService(name, in: namespace),
             table: try await table(of: entries, at: address, pageRequest, service: (routing, names), zones: zones),
             changes: try await changeList([("service_name", name), ("limit", "10")], in: namespace, pageRequest))
         return await page(pageRequest, name, .services, service: name).render { content.write(into: &$0) }

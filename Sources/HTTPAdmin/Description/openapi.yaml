@@ -337,6 +337,22 @@ paths:
       responses:
         <<: *tenant
         '200': {$ref: '#/components/responses/Stream'}
+  /api/v1/site/exports:
+    get:
+      operationId: FollowSite
+      tags: [services]
+      summary: Follow the services that this site exports
+      description: >-
+        Nodes with --peer-site use this route. It needs a site peer token, or an unscoped one of the default namespace.
+        A node without --site responds with 409, and one that may lack data with 503.
+      responses:
+        <<: *tenant
+        '200':
+          description: 'An endless stream of snapshot, put, remove and commit messages, with one JSON object per line'
+          content:
+            application/x-ndjson:
+              schema: {type: string}
+        '409': {$ref: '#/components/responses/Conflict'}
   /api/v1/prometheus/targets:
     get:
       operationId: ListPrometheusTargets
@@ -1617,6 +1633,11 @@ components:
       additionalProperties: false
       properties:
         service: {type: [string, 'null'], description: 'The service name in lower case. In a request it is optional and must match the path'}
+        site_failover:
+          type: [array, 'null']
+          maxItems: 16
+          items: {type: string, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$', not: {enum: [any, 'off']}}
+          description: 'The sites to try, in order, for a name without a healthy local instance. Only for the default namespace'
         fail_open: {type: [integer, 'null'], minimum: 1, maximum: 100, description: 'Ignore failed checks while fewer than this percentage of the instances are healthy'}
         failover: {type: [boolean, 'null'], description: 'Return only the best priority that has a healthy instance'}
         prefer_local: {type: [boolean, 'null'], description: 'Return the instances in the zone of the client, else in its region, else all'}
@@ -1772,6 +1793,20 @@ components:
               code: {type: string, description: 'A stable identifier of some problems, such as checks_moved'}
         warnings: {type: array, items: {type: string}, description: 'Settings that are risky or have no effect'}
         upstreams: {type: array, items: {$ref: '#/components/schemas/Upstream'}}
+        peer_sites: {type: array, items: {$ref: '#/components/schemas/PeerSite'}}
+    PeerSite:
+      type: object
+      description: A site that this node follows
+      additionalProperties: false
+      required: [site, state, instances, failed_over]
+      properties:
+        site: {type: string}
+        state: {enum: [connecting, connected, stale, expired]}
+        url: {type: string, description: 'The node that is being followed'}
+        lag_ms: {type: integer, description: 'Time since the site last confirmed the copy; absent without a copy'}
+        instances: {type: integer}
+        failed_over: {type: array, items: {type: string}, description: 'The services whose names resolve to this site'}
+        problem: {type: string}
     Upstream:
       type: object
       description: A DNS server that this node forwards queries to

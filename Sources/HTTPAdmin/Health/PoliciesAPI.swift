@@ -42,6 +42,11 @@ package struct PoliciesAPI: Sendable {
         let service = invocation.parameters[0]
         let policy = try Self.policy(in: invocation.call.body, of: service)
         try RoutingPolicy.check(service: service)
+        guard policy.failoverSites.isEmpty || invocation.namespace == .default else {
+            throw APIError(
+                .forbidden, Self.failed.message, detail: "site_failover: only the default namespace can use other sites"
+            )
+        }
         try await fetchMissingParts(invocation, failing: Self.failed.message)
         let intents = try policy.put(of: service, in: invocation.namespace, registry, limit: maxPolicies)
         try await writer.apply(intents, failing: Self.failed.message)

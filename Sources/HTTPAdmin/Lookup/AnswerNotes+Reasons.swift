@@ -37,7 +37,7 @@ extension AnswerNotes {
         let first = used.compactMap(\.use.priority).min()
         reasons += used.prefix(Self.maxInstances).map { candidate in
             AnswerReason(
-                .instance, sentence(candidate, firstPriority: first, contents, context), entry: candidate.member.entry)
+                .instance, sentence(candidate, firstPriority: first, contents, context), entry: candidate.localEntry)
         }
         if used.count > Self.maxInstances {
             reasons.append(.init(.instance, "\(used.count - Self.maxInstances) more instances are included."))
@@ -45,7 +45,7 @@ extension AnswerNotes {
         reasons += others.prefix(Self.maxInstances).map { candidate in
             let member = candidate.member
             let why = absence(of: candidate, duplicate: answered[member.identity], contents, context)
-            return AnswerReason(.leftOut, "\(label(member.entry)) is omitted: \(why).", entry: member.entry)
+            return AnswerReason(.leftOut, "\(label(member.entry)) is omitted: \(why).", entry: candidate.localEntry)
         }
         if others.count > Self.maxInstances {
             reasons.append(.init(.leftOut, "\(others.count - Self.maxInstances) more instances are omitted."))
@@ -90,6 +90,7 @@ extension AnswerNotes {
     /// Describes how the query name matched a registration.
     private func matchDescription(to candidate: Candidate, _ contents: Contents) -> String {
         let member = candidate.member
+        if member.isRemote { return "in the other site" }
         guard let top = candidate.top else { return "by its address" }
         if contents.isPattern, let meanings = wildcardMeanings(member) { return "with \(meanings)" }
         let depth = TreeName.labelCount(member.name) - TreeName.labelCount(top)
@@ -124,6 +125,7 @@ extension AnswerNotes {
     /// Describes a registration's TTL and where it comes from.
     private func ttlDescription(of member: NameMember, _ context: Context) -> String {
         let own = Int64(member.registration.ttl)
+        if member.isRemote { return "its TTL is limited to \(own) s" }
         let slot = member.entry.deadlineSlot
         let left = context.deadlines.answerMilliseconds(slot, now: context.now)
         let seconds = left == .max ? left : (left + 999) / 1000
@@ -168,6 +170,11 @@ extension AnswerNotes {
         default: return "instances have no \(context.type) records"
         }
     }
+}
+
+extension AnswerNotes.Candidate {
+    /// Nil for an instance of another site, whose ID means nothing here.
+    fileprivate var localEntry: Entry? { member.isRemote ? nil : member.entry }
 }
 
 extension AnswerNotes.Use {

@@ -50,6 +50,7 @@ final class AnswerNotes: LookupObserver {
         /// Whether the query contains SkyDNS wildcards.
         var isPattern = false
         var hasUniformTTL = false
+        var awaitsSite: Bool = false
         /// True for a `_udp` query, false for `_tcp`, and nil otherwise.
         var isForUDP: Bool?
         /// Set if weights or max-answers apply to the response.
@@ -211,6 +212,8 @@ final class AnswerNotes: LookupObserver {
 
     /// Records that all answers use the shortest TTL among them.
     func noteUniformTTL() { state.withLock { $0.hasUniformTTL = true } }
+
+    func noteUnloadedSite() { state.withLock { $0.awaitsSite = true } }
 
     // MARK: Names
 

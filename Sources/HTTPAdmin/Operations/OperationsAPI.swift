@@ -194,6 +194,8 @@ package struct OperationsAPI: Sendable {
             json.beginArray()
             for upstream in providers.upstreams() { upstream.write(into: &json) }
             json.endArray()
+            let sites: [JSONValue] = providers.peerSites()
+            if !sites.isEmpty { json.member("peer_sites", json: .array(sites)) }
         }
     }
 

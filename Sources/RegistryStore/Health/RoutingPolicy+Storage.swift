@@ -9,6 +9,7 @@ extension RoutingPolicy {
     package enum Part: String, CaseIterable, Sendable {
         case basic = ""
         case locality = "+locality"
+        case sites = "+sites"
 
         package init(key: [UInt8]) {
             self = Self.allCases.last { key.reversed().starts(with: $0.rawValue.utf8.reversed()) } ?? .basic
@@ -28,6 +29,7 @@ extension RoutingPolicy {
         let local: RoutingPolicy = part == .locality ? other : self
         policy.prefersLocal = local.prefersLocal
         policy.minLocalPercent = local.minLocalPercent
+        policy.failoverSites = (part == .sites ? other : self).failoverSites
         return policy
     }
 

@@ -2,6 +2,8 @@ package import JSON
 
 /// Selects and orders the instances of a service in DNS responses. The options apply in the order of declaration.
 package struct RoutingPolicy: Hashable, Sendable {
+    /// The sites to try, in order, for a name that has no healthy instance here.
+    package var failoverSites: [String] = []
     /// Failed checks are ignored while fewer than this percentage of the instances are healthy.
     package var failOpenPercent: Int?
     /// Whether to return only the best priority that has a healthy instance.
@@ -24,7 +26,8 @@ package struct RoutingPolicy: Hashable, Sendable {
             let input = JSONField(location: name, value: value)
             switch (name, value) {
             case ("fail_open", .null), ("failover", .null), ("weighted", .null), ("max_answers", .null): break
-            case ("prefer_local", .null), ("min_local", .null): break
+            case ("prefer_local", .null), ("min_local", .null), ("site_failover", .null): break
+            case ("site_failover", _): failoverSites = try Self.sites(in: input)
             case ("fail_open", _): failOpenPercent = try input.integer(in: 1...100)
             case ("failover", _): failover = try input.bool()
             case ("prefer_local", _): prefersLocal = try input.bool()
@@ -34,14 +37,25 @@ package struct RoutingPolicy: Hashable, Sendable {
             default:
                 throw .invalid(
                     "policy", .string(name),
-                    expected: "fail_open, failover, prefer_local, min_local, weighted or max_answers")
+                    expected: "site_failover, fail_open, failover, prefer_local, min_local, weighted or max_answers")
             }
+        }
+    }
+
+    private static func sites(in input: JSONField) throws(RegistryError) -> [String] {
+        guard let items = input.value.arrayValue, items.count <= Site.maxPeers else {
+            throw input.error(expected: "a list of at most \(Site.maxPeers) sites")
+        }
+        return try items.enumerated().map { (index, item) throws(RegistryError) in
+            try JSONField(location: "\(input.location)[\(index)]", value: item)
+                .string(Site.expectedName, where: Site.isName)
         }
     }
 
     /// The policy in the format that `init(_:)` reads. Options that are off are omitted.
     package var json: JSONValue {
         var fields: [(String, JSONValue)] = []
+        if !failoverSites.isEmpty { fields.append(("site_failover", .array(failoverSites.map(JSONValue.string)))) }
         if let failOpenPercent { fields.append(("fail_open", .integer(failOpenPercent))) }
         if failover { fields.append(("failover", .bool(true))) }
         if prefersLocal { fields.append(("prefer_local", .bool(true))) }

@@ -8,6 +8,8 @@ package enum Content: Hashable, Sendable {
 
 /// A boxed namespace, so that each entry holds one reference instead of a string.
 final class NamespaceBox: Sendable {
+    fileprivate static let detached = NamespaceBox(.default)
+
     let namespace: Namespace
     init(_ namespace: Namespace) { self.namespace = namespace }
 }
@@ -104,6 +106,14 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
             common: instance?.common ?? .empty, id: instance?.instanceID ?? "", address: address,
             rare: .of(
                 instance?.rare, storedValue: storedValue, derivedIdentity: derivedIdentity, registration: overflow))
+    }
+
+    /// Creates an entry that belongs to no store, for an instance of another site.
+    package convenience init(detached registration: Registration) {
+        self.init(
+            in: .detached, key: [], content: .service(registration), storedValue: nil, lease: nil,
+            deadlineSlot: LeaseDeadlines.none, version: Version(hlc: 0, kind: .write, origin: 0, sequence: 0),
+            createRevision: 0, modRevision: 0, putCount: 1, registeredAt: 0)
     }
 
     /// Packs the registration time and put count into `time` and the upper bits of `flags`.

@@ -145,7 +145,7 @@ struct Composition: Sendable {
         guard let forwarding = server.forwarding else { preconditionFailure("every build has ForwardingFeature") }
         return DNSPart(
             plan.dns, context: context, registry: server.registry, clock: clock, forwarding: forwarding,
-            taps: server.queryTaps, nameSchemes: server.nameSchemes)
+            taps: server.queryTaps, nameSchemes: server.nameSchemes, sites: server.sites)
     }
 
     private func makeServices(_ server: Server, _ dns: DNSServerService) -> SharedServices {

@@ -33,6 +33,10 @@ enum AbsentSettings {
             "store-sentinel-user", "store-sentinel-password-file",
         ],
         "HostsFiles": ["hosts", "blocklist", "allowlist", "plain-names", "hosts-ttl"],
+        "Sites": [
+            "site", "export", "peer-site", "peer-site-token-file", "peer-site-ca", "peer-site-cert", "peer-site-key",
+            "peer-site-max-stale",
+        ],
         "Telemetry": [
             "query-log", "query-log-file", "dnstap", "traces", "traces-ca", "traces-cert", "traces-key",
             "traces-service", "traces-sample",

@@ -80,6 +80,7 @@ struct SettingOptions: ParsableArguments {
     @OptionGroup(title: StorageSection.title) var store: SettingFlags<StorageSection>
     @OptionGroup(title: OperationSection.title) var operation: SettingFlags<OperationSection>
     @OptionGroup(title: ClusterSection.title) var cluster: SettingFlags<ClusterSection>
+    @OptionGroup(title: SiteSection.title) var sites: SettingFlags<SiteSection>
     @OptionGroup(title: DiscoverySection.title) var discovery: SettingFlags<DiscoverySection>
 
     /// The values of all flags that were given, by setting name.
@@ -87,7 +88,7 @@ struct SettingOptions: ParsableArguments {
         [
             listeners.providedValues, dns.providedValues, forwarding.providedValues, registrations.providedValues,
             health.providedValues, access.providedValues, store.providedValues,
-            operation.providedValues, cluster.providedValues, discovery.providedValues,
+            operation.providedValues, cluster.providedValues, sites.providedValues, discovery.providedValues,
         ].reduce(into: [:]) { $0.merge($1) { first, _ in first } }
     }
 

@@ -10,7 +10,8 @@ extension SettingTable {
     /// All settings of `regdns serve`.
     static let server = SettingTable([
         ListenerSection.self, DNSSection.self, ForwardingSection.self, RegistrySection.self, HealthSection.self,
-        AccessSection.self, StorageSection.self, ClusterSection.self, DiscoverySection.self, OperationSection.self,
+        AccessSection.self, StorageSection.self, ClusterSection.self, SiteSection.self, DiscoverySection.self,
+        OperationSection.self,
     ])
 }
 
@@ -49,5 +50,6 @@ enum HealthSection: HeadingSection { static let heading = SettingHeading.health 
 enum AccessSection: HeadingSection { static let heading = SettingHeading.access }
 enum StorageSection: HeadingSection { static let heading = SettingHeading.storage }
 enum ClusterSection: HeadingSection { static let heading = SettingHeading.cluster }
+enum SiteSection: HeadingSection { static let heading = SettingHeading.sites }
 enum DiscoverySection: HeadingSection { static let heading = SettingHeading.discovery }
 enum OperationSection: HeadingSection { static let heading = SettingHeading.operations }

@@ -1,7 +1,9 @@
 /// A routing policy, which selects and orders the instances of a service in DNS responses.
 ///
-/// The options apply in the order fail-open, failover, locality, weights, maximum number of answers.
+/// The options apply in the order site failover, fail-open, failover, locality, weights, maximum number of answers.
 public struct ServicePolicy: Hashable, Sendable {
+    /// The sites to try, in order, for a name that has no healthy instance here. Only the default namespace has them.
+    public var failoverSites: [String] = []
     /// Failed checks are ignored while fewer than this percentage of the instances are healthy, from 1 to 100.
     public var failOpenPercent: Int?
     /// Whether to return only the best priority that has a healthy instance.
@@ -29,6 +31,7 @@ public struct ServicePolicy: Hashable, Sendable {
             failover: json.member("failover")?.boolValue ?? false,
             weighted: json.member("weighted")?.boolValue ?? false,
             maxAnswers: json.member("max_answers")?.int64Value.map { Int($0) })
+        failoverSites = json.member("site_failover")?.arrayValue?.compactMap(\.stringValue) ?? []
         prefersLocal = json.member("prefer_local")?.boolValue ?? false
         minLocalPercent = json.member("min_local")?.int64Value.map { Int($0) }
     }
@@ -36,6 +39,7 @@ public struct ServicePolicy: Hashable, Sendable {
     /// The fields of a request body. Options that are off are omitted.
     package var fields: [(String, JSONValue)] {
         var fields: [(String, JSONValue)] = []
+        if !failoverSites.isEmpty { fields.append(("site_failover", .array(failoverSites.map(JSONValue.string)))) }
         if let failOpenPercent { fields.append(("fail_open", .integer(failOpenPercent))) }
         if failover { fields.append(("failover", .bool(true))) }
         if prefersLocal { fields.append(("prefer_local", .bool(true))) }

@@ -36,6 +36,8 @@ package enum MemoryShare: String, CaseIterable, Sendable {
     case consulResponses = "consul_responses"
     /// The state of open connections, watches and blocking queries. It also borrows what the registry does not use.
     case connections
+    /// The copies of peer sites.
+    case siteCopies = "site_copies"
 
     /// The share's size without a memory limit, and its thousandths of the memory that a plan divides.
     var size: (maxBytes: Int, perMille: Int) {
@@ -58,6 +60,7 @@ package enum MemoryShare: String, CaseIterable, Sendable {
         case .eurekaLists: (128 << 20, 30)
         case .consulResponses: (16 << 20, 10)
         case .connections: (52 << 20, 80)
+        case .siteCopies: (1 << 30, 100)
         }
     }
 }

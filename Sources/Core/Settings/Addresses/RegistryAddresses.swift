@@ -30,9 +30,12 @@ package struct RegistryAddresses: Sendable {
         /// - Parameters:
         ///   - name: The URL setting's name, such as `catalog-eureka`, which also prefixes the other settings.
         ///   - product: The product name used in help texts.
-        package init(_ name: String, product: String, variables: [DropInVariable] = [], help: String) {
+        package init(
+            _ name: String, _ placeholder: String = "URL", product: String, variables: [DropInVariable] = [],
+            help: String
+        ) {
             urls = Setting(
-                name, "URL", .url, list: true, secret: true, canBeOff: true, variables: variables, help: help)
+                name, placeholder, .url, list: true, secret: true, canBeOff: true, variables: variables, help: help)
             caBundle = Setting(
                 name + "-ca", "FILE", .path, note: "system CAs",
                 help: "CA bundle for verifying the \(product) servers (PEM).")
@@ -46,7 +49,7 @@ package struct RegistryAddresses: Sendable {
     }
 
     /// Returns the configured URLs.
-    private static func texts(_ flags: Flags, _ values: SettingValues) -> [String] {
+    package static func texts(_ flags: Flags, _ values: SettingValues) -> [String] {
         values.list(flags.urls).filter { !["off", "false"].contains($0) }
     }
 
@@ -64,6 +67,11 @@ package struct RegistryAddresses: Sendable {
     package init?(_ flags: Flags, _ values: SettingValues, example: String) throws(UserError) {
         let texts = Self.texts(flags, values)
         guard !texts.isEmpty else { return nil }
+        try self.init(urls: texts, flags, values, example: example)
+    }
+
+    /// - Parameter texts: At least one URL. `servers` has the same order.
+    package init(urls texts: [String], _ flags: Flags, _ values: SettingValues, example: String) throws(UserError) {
         var servers: [Server] = []
         for text in texts {
             // The URL may contain a password, so errors do not repeat it.

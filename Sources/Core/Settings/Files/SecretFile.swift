@@ -51,6 +51,13 @@ package struct SecretFile: Sendable {
         return bytes
     }
 
+    /// The secret as the value of an HTTP header.
+    package func readToken() throws(UserError) -> String {
+        let bytes: [UInt8] = try read()
+        guard bytes.allSatisfy({ 0x21...0x7e ~= $0 }) else { throw error("contains spaces or non-ASCII characters") }
+        return String(decoding: bytes, as: UTF8.self)
+    }
+
     private func content() throws(UserError) -> [UInt8] {
         // Spaces in a variable are deliberate, and the programs that regdns replaces use them as they are.
         if let secret { return Array(PlainText.trimmed(secret) { ["\n", "\r", "\r\n"].contains($0) }.utf8) }

@@ -12,7 +12,7 @@ import Settings
 struct TokenCommand: ServerSettingsCommand {
     static let configuration = CommandConfiguration(
         commandName: "token", abstract: "Issue a client token (JWT) for a namespace.",
-        usage: "regdns token [<options>] --namespace <NAME>",
+        usage: "regdns token [<options>] (--namespace <NAME> | --site-peer)",
         discussion: CommandHelp.discussion(
             """
             The token is for servers that run with --auth jwt. The --jwt-* settings come from the same flags, \
@@ -29,10 +29,14 @@ struct TokenCommand: ServerSettingsCommand {
             examples: "regdns token --namespace team --expires 24h --jwt-secret-file jwt.secret",
             "regdns token --namespace team --config regdns.yaml --service 'web*'",
             "regdns token --namespace team --config regdns.yaml --out team.token",
-            "regdns token --namespace team --expires 30d --signing-key jwt.key"))
+            "regdns token --namespace team --expires 30d --signing-key jwt.key",
+            "regdns token --site-peer --subject east --expires 365d --config regdns.yaml"))
 
     @Option(help: ArgumentHelp("Namespace that the token gives access to.", valueName: "NAME"))
-    var namespace: String
+    var namespace: String?
+
+    @Flag(help: "Issue a token for another site, which can read only what --export names.")
+    var sitePeer: Bool = false
 
     @Option(help: ArgumentHelp("Name of the token's holder (sub claim).", valueName: "NAME"))
     var subject: String?
@@ -51,7 +55,7 @@ struct TokenCommand: ServerSettingsCommand {
     var readOnly = false
 
     @Option(help: ArgumentHelp("Lifetime, such as 15m, 24h or 30d, or 'never'.", valueName: "DURATION"))
-    var expires = "24h"
+    var expires: String = Self.defaultLifetime
 
     @Option(
         help: ArgumentHelp(
@@ -85,7 +89,13 @@ struct TokenCommand: ServerSettingsCommand {
     @Option(help: ArgumentHelp("Value of the iss claim.", valueName: "ISSUER"))
     var jwtIssuer: String?
 
+    private static let defaultLifetime: String = "24h"
     private static let maxKeyFileBytes = 1 << 20
+
+    func validate() throws {
+        guard namespace == nil, !sitePeer else { return }
+        throw ValidationError("Missing expected argument '--namespace <NAME>'")
+    }
 
     func run(table: SettingTable) throws {
         let values = try settings(table, environment: ProcessEnvironment.environment)
@@ -95,6 +105,10 @@ struct TokenCommand: ServerSettingsCommand {
         if config != nil || values.entry(auth.spec.name)?.origin != .byDefault, !values.list(auth).contains("jwt") {
             StandardStreams.printError(
                 "regdns: warning: a server with these settings does not verify tokens, because auth is not jwt")
+        }
+        if sitePeer, expires == Self.defaultLifetime {
+            StandardStreams.printError(
+                "regdns: warning: the other site loses access after \(expires); see --expires")
         }
         try SecretOutput.write(token, to: out, replacing: out.map(Self.isReplaceable) ?? false)
     }
@@ -121,7 +135,8 @@ struct TokenCommand: ServerSettingsCommand {
 
     /// - Parameter now: seconds since 1970.
     func issue(_ values: SettingValues, now: Int64, millisecond: Int64 = 0) throws(UserError) -> String {
-        try checkNamespace()
+        let namespace: String = namespace ?? Namespace.default.tenant
+        try Self.check(namespace: namespace)
         if let subject { try Self.check(subject: subject) }
         let expiry = try lifetimeSeconds().map { now + $0 }
         let hasKeys = [AccessSettings.jwtSecretFile, AccessSettings.jwtKeyFile].contains { values.value($0) != nil }
@@ -176,7 +191,7 @@ struct TokenCommand: ServerSettingsCommand {
         }
     }
 
-    private func checkNamespace() throws(UserError) {
+    private static func check(namespace: String) throws(UserError) {
         guard (try? Namespace(namespace).checkName()) == nil else { return }
         throw UserError(
             what: "--namespace", why: "\(PlainText.quoted(namespace)) is not a valid namespace",
@@ -205,6 +220,14 @@ struct TokenCommand: ServerSettingsCommand {
             throw UserError(
                 what: "--key-prefix", why: "\(PlainText.quoted(prefix)) ends with '*'",
                 remedy: "omit it, because a prefix covers all keys that start with it")
+        }
+        if sitePeer {
+            guard service.isEmpty, keyPrefix.isEmpty, [nil, Namespace.default.tenant].contains(namespace) else {
+                throw UserError(
+                    what: "--site-peer", why: "cannot be combined with --service, --key-prefix or another namespace",
+                    remedy: "select the services with the server's --export")
+            }
+            return .sitePeer
         }
         guard !service.isEmpty || !keyPrefix.isEmpty || readOnly else { return nil }
         return TokenScope(services: service, keyPrefixes: keyPrefix, isReadOnly: readOnly)

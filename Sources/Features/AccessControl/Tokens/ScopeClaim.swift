@@ -7,8 +7,11 @@ import JSON
 /// name in the `crit` header (RFC 7515 §4.1.11), which they reject.
 enum ScopeClaim {
     static let name: String = "regdns_scope"
-    /// The value of the `crit` header.
-    static let extensions: JSONValue = .array([.string(name)])
+    /// The `crit` name of another site's token, which needs no claim.
+    static let sitePeerName: String = "regdns_site_peer"
+
+    /// Returns the value of the `crit` header.
+    static func extensions(_ name: String) -> JSONValue { .array([.string(name)]) }
 
     private static let invalid: TokenError = .claim(
         name, expected: "an object with only services (names or prefix*), key_prefixes (strings) and read_only")
@@ -22,6 +25,7 @@ enum ScopeClaim {
 
     /// Returns nil for a token without a scope. An unknown field is an error, because it may be a further restriction.
     static func scope(of token: SignedToken) throws(TokenError) -> TokenScope? {
+        if token.extensions == extensions(sitePeerName) { return .sitePeer }
         let claim: JSONValue? = token.claims[name]
         guard claim != nil || token.extensions != nil else { return nil }
         guard let claim, case .object(let fields) = claim, let object = TokenObject(claim),

@@ -42,7 +42,7 @@ package enum TokenError: Error, Hashable, Sendable, CustomStringConvertible {
         case .tooLong(let bytes): "the token is \(bytes) bytes long; the limit is \(TokenKeys.maxTokenBytes)"
         case .algorithm(let name): "no configured key uses the algorithm \(name)"
         case .unknownKey(let id): "no configured key has the ID \(id)"
-        case .extensions: "the only supported critical header extension (crit) is \(ScopeClaim.name)"
+        case .extensions: "the critical header extension (crit) is not \(ScopeClaim.name) or \(ScopeClaim.sitePeerName)"
         case .signature: "the signature does not match any configured key"
         case .expired(let seconds): "the token expired \(Self.text(seconds)) ago"
         case .notYetValid(let seconds): "the token is not valid for another \(Self.text(seconds))"

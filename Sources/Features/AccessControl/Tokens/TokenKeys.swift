@@ -52,7 +52,8 @@ package struct TokenKeys: Sendable {
 
     /// Throws unless one of the keys has signed the token.
     private func verifySignature(of token: SignedToken) throws(TokenError) {
-        guard token.extensions == nil || token.extensions == ScopeClaim.extensions else { throw .extensions }
+        let known: [JSONValue] = [ScopeClaim.name, ScopeClaim.sitePeerName].map(ScopeClaim.extensions)
+        guard token.extensions.map({ known.contains($0) }) ?? true else { throw .extensions }
         var candidates = keys
         if let id = token.keyID {
             // Keys from a secret or a PEM file have no ID, but their issuers may still set `kid`.

@@ -40,8 +40,9 @@ package struct TokenSigner: Sendable {
         if let expiry { claims.append(("exp", .number(String(expiry)))) }
         claims += origin?.makeClaims() ?? []
         if let scope {
-            header += [("crit", ScopeClaim.extensions), (ScopeClaim.name, .bool(true))]
-            claims.append((ScopeClaim.name, ScopeClaim.value(of: scope)))
+            let name: String = scope.isSitePeer ? ScopeClaim.sitePeerName : ScopeClaim.name
+            header += [("crit", ScopeClaim.extensions(name)), (name, .bool(true))]
+            if !scope.isSitePeer { claims.append((name, ScopeClaim.value(of: scope))) }
         }
         let message = [header, claims].map { Base64URL.encode(JSONValue.object($0).serialized()) }
             .joined(separator: ".")

@@ -2,6 +2,7 @@ import ArgumentParser
 import Basics
 import CommandSupport
 import RegistryClient
+import RegistryStore
 import ServerRuntime
 import Settings
 
@@ -13,18 +14,24 @@ struct PolicyCommand: AsyncParsableCommand {
         discussion: CommandHelp.discussion(
             """
             The given options change the service's routing policy, and the others keep their values. They apply in \
-            the order fail-open, failover, prefer-local, weighted, max-answers. Turning off the last option \
-            deletes the policy.
+            the order site-failover, fail-open, failover, prefer-local, weighted, max-answers. Turning off the last \
+            option deletes the policy.
 
             Without options, the command shows the policy, and exits with status 1 if there is none. Without \
             SERVICE, it lists all policies.
             """,
             examples: "regdns policy web --weighted --max-answers 2", "regdns policy web --no-weighted --fail-open 50",
             "regdns policy web --prefer-local --min-local 50", "regdns policy web --max-answers off",
-            "regdns policy web --delete", "regdns policy"))
+            "regdns policy web --site-failover west,south", "regdns policy web --delete", "regdns policy"))
 
     @Argument(help: ArgumentHelp("Name of the service.", valueName: "SERVICE"))
     var service: String?
+
+    @Option(
+        help: ArgumentHelp(
+            "Without a healthy instance here, use the first of these sites that has one, or 'off'.", valueName: "SITES")
+    )
+    var siteFailover: [String] = []
 
     @Option(
         help: ArgumentHelp(
@@ -60,7 +67,7 @@ struct PolicyCommand: AsyncParsableCommand {
 
     private var hasChanges: Bool {
         failOpen != nil || failover != nil || preferLocal != nil || minLocal != nil || weighted != nil
-            || maxAnswers != nil
+            || maxAnswers != nil || !siteFailover.isEmpty
     }
 
     func run() async throws {
@@ -113,6 +120,7 @@ struct PolicyCommand: AsyncParsableCommand {
     /// Returns the policy with the given options applied.
     private func changed(_ policy: ServicePolicy) throws(UserError) -> ServicePolicy {
         var policy = policy
+        if !siteFailover.isEmpty { policy.failoverSites = try failoverSites() }
         if let failOpen { policy.failOpenPercent = try Self.percentage(failOpen, flag: "--fail-open") }
         if let minLocal { policy.minLocalPercent = try Self.percentage(minLocal, flag: "--min-local") }
         if let maxAnswers { policy.maxAnswers = try Self.number(maxAnswers, in: 1...1_000, flag: "--max-answers") }
@@ -120,6 +128,16 @@ struct PolicyCommand: AsyncParsableCommand {
         policy.prefersLocal = preferLocal ?? policy.prefersLocal
         policy.weighted = weighted ?? policy.weighted
         return policy
+    }
+
+    private func failoverSites() throws(UserError) -> [String] {
+        guard siteFailover != ["off"] else { return [] }
+        let sites: [String] = siteFailover.flatMap { $0.split(separator: ",", omittingEmptySubsequences: false) }
+            .map { PlainText.trimmed($0, \.isWhitespace) }
+        guard let invalid = sites.first(where: { !Site.isName($0) }) else { return sites }
+        throw UserError(
+            what: "--site-failover", why: "\(PlainText.quoted(invalid)) is not a site name",
+            remedy: "use \(Site.expectedName)")
     }
 
     private static func percentage(_ text: String, flag: String) throws(UserError) -> Int? {

@@ -28,14 +28,20 @@ enum PolicyReport {
                 ]
                 return texts.map { TextTable.Cell($0) }
             })
-        guard policies.contains(where: { $0.policy.prefersLocal || $0.policy.minLocalPercent != nil }) else {
-            return table
+        if policies.contains(where: { $0.policy.prefersLocal || $0.policy.minLocalPercent != nil }) {
+            table.append(
+                [.init(title: "PREFER LOCAL"), .init(title: "MIN LOCAL")],
+                cells: policies.map { _, policy in
+                    [
+                        .init(policy.prefersLocal ? "on" : "off"),
+                        .init(policy.minLocalPercent.map { "\($0)%" } ?? "off"),
+                    ]
+                })
         }
-        table.append(
-            [.init(title: "PREFER LOCAL"), .init(title: "MIN LOCAL")],
-            cells: policies.map { _, policy in
-                [.init(policy.prefersLocal ? "on" : "off"), .init(policy.minLocalPercent.map { "\($0)%" } ?? "off")]
-            })
+        let sites: [String] = policies.map { $0.policy.failoverSites.joined(separator: ",") }
+        if !sites.allSatisfy(\.isEmpty) {
+            table.append([.init(title: "SITE FAILOVER")], cells: sites.map { [.init($0.isEmpty ? "off" : $0)] })
+        }
         return table
     }
 }

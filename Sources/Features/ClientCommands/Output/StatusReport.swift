@@ -18,8 +18,8 @@ enum StatusReport {
         return fields.flatMap { name, value -> [[String]] in
             let path = prefix.isEmpty ? name : "\(prefix).\(name)"
             if case .object = value { return rows(value, prefix: path, depth: depth - 1) }
-            if path == "upstreams", case .array(let upstreams) = value {
-                return upstreams.enumerated().flatMap { rows($1, prefix: "\(path).\($0)", depth: depth - 1) }
+            if ["upstreams", "peer_sites"].contains(path), case .array(let items) = value {
+                return items.enumerated().flatMap { rows($1, prefix: "\(path).\($0)", depth: depth - 1) }
             }
             return [[path, text(value)]]
         }
@@ -56,7 +56,22 @@ enum StatusReport {
         if let upstreams = status.member("upstreams")?.arrayValue, !upstreams.isEmpty {
             lines += [""] + UpstreamReport.lines(upstreams, on: screen)
         }
+        let sites: [JSONValue] = status.elements("peer_sites")
+        if !sites.isEmpty { lines += ["", peerSites(sites).text(on: screen)] }
         return lines
+    }
+
+    private static func peerSites(_ sites: [JSONValue]) -> TextTable {
+        TextTable(
+            columns: [
+                .init(title: "PEER SITE"), .init(title: "STATE"), .init(title: "LAG"), .init(title: "INSTANCES"),
+                .init(title: "FAILED OVER", cut: .end),
+            ],
+            rows: sites.map { site in
+                let lag: String = site.member("lag_ms")?.int64Value.map { span($0 / 1_000) } ?? "-"
+                let others: [String] = ["instances", "failed_over"].map { text(site.member($0) ?? .null) }
+                return ([site.text("site"), site.text("state"), lag] + others).map { TextTable.Cell($0) }
+            })
     }
 
     /// Describes whether the registry survives a restart of this node.

@@ -14,6 +14,11 @@ struct ConsulDomain: Sendable {
         self.directory = directory
     }
 
+    /// Returns the label directly below the domain, which may name a datacenter.
+    func topLabel(of queried: [UInt8]) -> [UInt8] {
+        Array(TreeName.labels(of: queried).dropLast(name.labelCount).last ?? [])
+    }
+
     /// Returns `TEXT.KIND.DATACENTER.DOMAIN`, or nil if that is not a valid name. `text` may contain dots.
     func name(_ text: String, kind: ConsulName.Kind) -> [UInt8]? {
         let labels = text.utf8.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false).map(Array.init)
@@ -31,7 +36,13 @@ extension ConsulDomain: NameScheme {
     }
 
     func find(_ lookup: inout Lookup, zone: Int, using resolver: Resolver) -> LookupResult {
-        ConsulResolver(resolver: resolver, domain: self).find(zone: zone, &lookup)
+        let label: [UInt8] = topLabel(of: lookup.queryName)
+        guard label != datacenter, ConsulName.Kind(label: label) == nil, let site = resolver.peerSite(named: label)
+        else {
+            return ConsulResolver(resolver: resolver, domain: self).find(zone: zone, &lookup)
+        }
+        let remote = ConsulDomain(name: name, datacenter: site, directory: directory)
+        return ConsulResolver(resolver: resolver, domain: remote, peerSite: label).find(zone: zone, &lookup)
     }
 
     func pointers(_ lookup: Lookup, using resolver: Resolver) -> [PlainRecord] {

@@ -18,8 +18,9 @@ extension ConsulResolver {
         _ label: [UInt8], tag: [UInt8]?, _ lookup: inout Lookup
     ) -> LookupResult? {
         lookup.isOpenEnded = tag != nil
-        let selection = select(label, tag: tag, &lookup)
-        let includesServers = tag == nil && label.elementsEqual("consul".utf8)
+        let selection =
+            remoteMembers(label, tag: tag, &lookup).map { Selection(members: $0) } ?? select(label, tag: tag, &lookup)
+        let includesServers = tag == nil && peerSite == nil && label.elementsEqual("consul".utf8)
         let servers = includesServers ? domain.directory.servers : []
         guard !selection.members.isEmpty || !servers.isEmpty else {
             return selection.hasLongerTag ? .sections(Sections(), nil) : nil
@@ -43,6 +44,13 @@ extension ConsulResolver {
     }
 
     // MARK: Instances
+
+    /// Returns nil if the local instances apply. A name that has this datacenter in it never fails over.
+    private func remoteMembers(_ label: [UInt8], tag: [UInt8]?, _ lookup: inout Lookup) -> [NameMember]? {
+        guard peerSite != nil || domain.topLabel(of: lookup.queryName) != domain.datacenter else { return nil }
+        let labels: [[UInt8]] = [label] + (tag.map { [KeyLayout.dnsLabel(utf8: $0)] } ?? [])
+        return resolver.siteMembers(ofService: labels, in: peerSite, &lookup)
+    }
 
     /// Returns the instances of a service that have the tag, each with the host that suits the query type.
     private func select(_ label: [UInt8], tag: [UInt8]?, _ lookup: inout Lookup) -> Selection {

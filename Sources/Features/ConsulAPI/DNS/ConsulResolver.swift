@@ -10,6 +10,8 @@ import RegistryStore
 struct ConsulResolver {
     let resolver: Resolver
     let domain: ConsulDomain
+    /// Set if the name has a peer site in place of the datacenter. `domain` then has that name too.
+    var peerSite: [UInt8]?
 
     func find(zone: Int, _ lookup: inout Lookup) -> LookupResult {
         lookup.dependsOnOthers = true
@@ -20,6 +22,7 @@ struct ConsulResolver {
             lookup.isOpenEnded = true
             let records = [host].addressRecords(owner: lookup.queryName).filter { $0.type == lookup.type }
             return .sections(Sections(answers: records, unifiesTTL: false), nil)
+        case .node? where peerSite != nil: break
         case .node(let name)?:
             if let node = domain.directory.node(named: name) { return .sections(nodeSections(node, &lookup), nil) }
             if domain.directory.hasNodes(below: name) { return .sections(Sections(), nil) }
@@ -27,7 +30,10 @@ struct ConsulResolver {
             if let result = findService(label, tag: tag, &lookup) { return result }
         case nil: break
         }
-        guard ConsulName.isProtocolName(lookup.queryName, in: domain) else { return .nxdomain(zone: zone) }
+        let isParent: Bool =
+            ConsulName.isProtocolName(lookup.queryName, in: domain)
+            || peerSite != nil && domain.permanentNames.contains { TreeName.isSubdomain($0, of: lookup.queryName) }
+        guard isParent else { return .nxdomain(zone: zone) }
         lookup.isOpenEnded = true
         return .sections(Sections(), nil)
     }

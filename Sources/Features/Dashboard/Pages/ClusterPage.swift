@@ -50,6 +50,7 @@ struct ClusterPage {
                 for warning in warnings { html.add(.li, text: warning) }
             }
         }
+        PeerSiteTable(sites: status.elements("peer_sites")).write(into: &html)
         UpstreamTable(upstreams: status.elements("upstreams")).write(into: &html)
         html.add(.details, .class("settings")) { html in
             html.add(.summary, text: "Listeners and settings of \(status.text("node"))")

@@ -11,7 +11,7 @@ enum Tone: String, Sendable {
         self =
             switch status.uppercased() {
             case "UP", "PASSING", "ALIVE", "CONNECTED", "HEALTHY": .good
-            case "STARTING", "WARNING", "SUSPECT", "CONNECTING": .fair
+            case "STARTING", "WARNING", "SUSPECT", "CONNECTING", "STALE": .fair
             case "OUT_OF_SERVICE", "LEFT", "UNKNOWN": .idle
             case "MAINTENANCE": .maintenance
             default: .bad
@@ -106,6 +106,9 @@ extension HTMLWriter {
     /// Adds a service's routing policy, with its options in the order in which they apply.
     mutating func policy(_ policy: RoutingPolicy) {
         var options: [String] = []
+        if !policy.failoverSites.isEmpty {
+            options.append("fail over to the site " + policy.failoverSites.joined(separator: " or else "))
+        }
         if let percent = policy.failOpenPercent { options.append("fail open below \(percent)% healthy") }
         if policy.failover { options.append("fail over by priority") }
         if policy.prefersLocal { options.append("prefer the client's zone") }

@@ -8,6 +8,8 @@ struct ServicePage {
     let names: [String]
     let policy: RoutingPolicy?
     let routing: ServiceRouting
+    /// The other site that the service's name resolves to.
+    let failoverSite: String?
     let loss: DownService?
     let table: InstanceTable
     let changes: ChangeList
@@ -53,6 +55,7 @@ struct ServicePage {
     }
 
     private var summary: String {
+        if let failoverSite { return "DNS returns the instances of the site \(failoverSite)" }
         guard let returned = routing.returned else { return "This service does not resolve." }
         let total: Int = table.list.total
         if names.isEmpty, returned > 0 {

@@ -54,6 +54,8 @@ package final class Operation: Sendable {
         case admitted
         /// All. The handler rejects the writes of a read-only token.
         case admittedWithAnyMethod
+        /// Only those of other sites, which no other case admits.
+        case sitePeers
     }
 
     /// The name used in metrics and logs, such as `Register` or `ListInstances`.

@@ -235,7 +235,12 @@ package final class Router: HTTPResponder {
             return .now(.success(response))
         }
         let denial: RegistryError
-        if operation.scopedTokens != .rejected, let access = rules.scopedAccess?(scope, invocation.namespace) {
+        if scope.isSitePeer {
+            guard operation.scopedTokens != .sitePeers else { return operation.handler(invocation) }
+            denial = .sitePeerToken
+        } else if operation.scopedTokens != .rejected, operation.scopedTokens != .sitePeers,
+            let access = rules.scopedAccess?(scope, invocation.namespace)
+        {
             guard scope.isReadOnly, invocation.call.method != .get, operation.scopedTokens == .admitted
             else { return access.run { operation.handler(invocation) } }
             denial = .readOnlyToken

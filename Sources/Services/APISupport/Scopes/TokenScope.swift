@@ -39,11 +39,17 @@ package final class TokenScope: Equatable, Sendable {
         patterns = []
     }
 
+    /// The scope of another site's token, which may read only the exports.
+    package static let sitePeer = TokenScope(services: [], keyPrefixes: [], isReadOnly: true)
+
+    package var isSitePeer: Bool { self === Self.sitePeer }
+
     /// The scope that is stored as the owner of what this one writes. Nil for a user, whose keys the operator chose.
     package var owner: TokenScope? { isUser ? nil : self }
 
     package static func == (a: TokenScope, b: TokenScope) -> Bool {
         a.services == b.services && a.prefixes == b.prefixes && a.isReadOnly == b.isReadOnly && a.isUser == b.isUser
+            && a.isSitePeer == b.isSitePeer
     }
 
     /// Whether a pattern is a name or a prefix followed by `*`.
@@ -88,6 +94,8 @@ package final class TokenScope: Equatable, Sendable {
 /// The denials of a scoped token. Each names the missing right as an option of `regdns token`.
 extension RegistryError {
     package static let readOnlyToken: RegistryError = .denied(reason: "writing needs a token without --read-only")
+
+    static let sitePeerToken: RegistryError = .denied(reason: "this route needs a token without --site-peer")
 
     package static func denied(service: String, _ cause: String = "this request") -> RegistryError {
         .denied(reason: "\(cause) needs a token with --service \(PlainText.quoted(service))")

@@ -34,6 +34,8 @@ package struct StatusProviders: Sendable {
     package var sources: @Sendable () -> [SourceSummary] = { [] }
     /// Returns the status of the upstream DNS servers, for `/api/v1/status`.
     package var upstreams: @Sendable () -> [UpstreamSummary] = { [] }
+    /// Returns the status of the sites that this node follows, for `/api/v1/status`.
+    package var peerSites: @Sendable () -> [JSONValue] = { [] }
     /// Flushes the forwarding cache, for `/api/v1/cache`.
     package var flushCache: FlushCache = { ($0, 0) }
     package var metrics: [MetricProvider] = []

@@ -34,11 +34,26 @@ extension AnswerEngine {
         var offset = 0
         while offset < parsed.nameLength {
             let size = unsafe Int(scratch.load(nameOffset &+ offset, as: UInt8.self))
-            if size == 0 { return isBelowDynamicWildcard(parsed) ? .undetermined : .missing(zone: zone) }
+            if size == 0 {
+                let mayExist: Bool = isBelowDynamicWildcard(parsed) || sites != nil && mayBeRemote(apex: apexOffset)
+                return mayExist ? .undetermined : .missing(zone: zone)
+            }
             if isSpecial(at: nameOffset &+ offset &+ 1, size: size) { return .undetermined }
             offset &+= 1 &+ size
         }
         return .undetermined
+    }
+
+    /// Whether the name may fail over to another site, or be the SRV target of a remote instance.
+    ///
+    /// - Parameter apex: The offset of the zone in the name.
+    @inline(never)
+    private mutating func mayBeRemote(apex: Int) -> Bool {
+        let name: UnsafeRawPointer = unsafe foldedBytes
+        func byte(_ offset: Int) -> UInt8 { unsafe name.load(fromByteOffset: offset, as: UInt8.self) }
+        let marker: String.UTF8View = SiteName.targetMarker.utf8
+        return sites?.mayFailOver((1..<1 + Int(byte(0))).lazy.map(byte)) == true
+            || apex >= marker.count && marker.elementsEqual((apex - marker.count..<apex).lazy.map(byte))
     }
 
     /// Returns the closest encloser of the query name in `slots`, and its offset in the query name. `mayBe` filters

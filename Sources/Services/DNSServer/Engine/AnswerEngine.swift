@@ -51,8 +51,9 @@ package struct AnswerEngine: ~Copyable {
     private let unavailableNames: UnavailableNames
     /// The table of `unavailableNames`, stored separately to avoid reference counting on each query.
     private let unavailableTable: NameTable
-    /// Nil if the view has no provided domain.
+    /// Nil if the view has neither a provided domain nor sites.
     let providedResponses: ProvidedResponses?
+    let sites: PeerSites?
     let deadlines: LeaseDeadlines
     /// This engine's slot in `view.epochs`. While it is entered, the cached responses that it reads are not freed.
     let reader: Int
@@ -128,6 +129,7 @@ package struct AnswerEngine: ~Copyable {
         unavailableNames = view.unavailableNames
         unavailableTable = unavailableNames.table
         providedResponses = view.providedResponses
+        sites = view.sites
         self.deadlines = deadlines
         self.reader = reader
         self.stubs = stubs
@@ -331,6 +333,9 @@ package struct AnswerEngine: ~Copyable {
         let folded = unsafe foldedBytes
         var node = unsafe table.find(folded, parsed.nameLength, hash)
         if node == nil {
+            if sites != nil, let block = publishedRemote(parsed, hash) {
+                return unsafe write(anyVariant: block, for: parsed, query: query, to: output)
+            }
             switch nameInFile(parsed, hash) {
             case .found(let found): node = found
             case .missing(let zone):

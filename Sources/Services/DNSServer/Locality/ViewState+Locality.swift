@@ -47,14 +47,16 @@ extension ViewState {
 
     private mutating func invalidateServices(of entries: [Entry]) -> Bool {
         var isVisible: Bool = false
-        for entry in entries where hasLocality(entry) {
-            for name in names.possibleNames(of: entry) {
-                guard let service = TreeName.parent(of: name).flatMap({ tree.exactNode(of: $0) }) else { continue }
-                tree.dropAnswers(from: service)
-                isVisible = true
-            }
-        }
+        for entry in entries where hasLocality(entry) { isVisible = invalidateService(of: entry) || isVisible }
         return isVisible
+    }
+
+    /// Drops the responses of the names directly above an entry's own. Returns whether any of them exists.
+    mutating func invalidateService(of entry: Entry) -> Bool {
+        let nodes: [ViewTree.Index] = names.possibleNames(of: entry).compactMap(TreeName.parent(of:))
+            .compactMap { tree.exactNode(of: $0) }
+        for node in nodes { tree.dropAnswers(from: node) }
+        return !nodes.isEmpty
     }
 
     private func hasLocality(_ entry: Entry) -> Bool {

@@ -22,9 +22,18 @@ package struct ZoneName {
 }
 
 extension Resolver {
-    /// Returns nil unless the base is a service that resolves and has localities.
+    /// Returns nil unless the base is a service that has failed over to another site, or resolves and has localities.
     func find(_ name: ZoneName, _ lookup: inout Lookup) -> LookupResult? {
-        guard domains.haveSameTenant(name.base, lookup.queryName), let node = node(of: name.base),
+        guard domains.haveSameTenant(name.base, lookup.queryName) else { return nil }
+        if let remote = siteMembers(at: name.base, &lookup) {
+            guard !remote.isEmpty else { return nil }
+            lookup.isOpenEnded = true
+            let outer: LocalityContext = exchange(&lookup.locality, with: LocalityContext())
+            defer { lookup.locality = outer }
+            return .sections(
+                sections(of: name.zone == nil ? [] : remote, owner: lookup.queryName, &lookup), .synthesized)
+        }
+        guard let node = node(of: name.base),
             let service = view.read({ $0.tree.ownName(of: node) }).flatMap(view.entryNames.service(namedBy:))
         else { return nil }
         let localities: LocalityMap = configuration.localities

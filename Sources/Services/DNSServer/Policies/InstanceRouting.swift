@@ -39,7 +39,9 @@ extension ServedNames {
     package func routing(of instances: [Entry]) -> [InstanceRouting]? {
         guard let first = instances.first, isServed(first.namespace) else { return nil }
         let (names, withheld): (EntryNames, WithheldInstances) = (view.entryNames, withheld)
-        let mayFailOpen: Bool = view.read { $0.failing.openCount > 0 }
+        let mayFailOpen: Bool =
+            view.read { $0.failing.openCount > 0 }
+            && failoverSite(of: first.indexedService ?? "", in: first.namespace) == nil
         var routing: [InstanceRouting] = instances.map { stored in
             let entry: Entry = withheld.viewed(stored)
             // A key can be outside the served domains.

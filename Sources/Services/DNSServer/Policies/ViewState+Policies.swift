@@ -17,8 +17,8 @@ extension ViewState {
             let policy: RoutingPolicy = (tree.policies[service] ?? RoutingPolicy())
                 .replacing(RoutingPolicy.Part(key: change.key), from: options ?? RoutingPolicy())
             tree.setPolicy(options == nil && policy == RoutingPolicy() ? nil : policy, of: service)
-            // The effects of a policy are evaluated at the end of the batch.
-            return false
+            // Its effects on local instances are evaluated at the end of the batch.
+            return updateSiteFailover(of: service, to: policy.failoverSites)
         }
         let (wasServed, isServed) = (change.previous.map(serves) ?? false, change.current.map(serves) ?? false)
         let (before, after) = (failingService(of: change.previous), failingService(of: change.current))

@@ -87,11 +87,12 @@ extension ViewTree {
 }
 
 extension RoutingPolicy {
-    /// The options that apply when a response is composed or written, which are all except fail-open. Nil if none of
-    /// them is set.
+    /// The options that apply when a response is composed or written, which are all except fail-open and site
+    /// failover. Nil if none of them is set.
     var selection: RoutingPolicy? {
         var selection = self
         selection.failOpenPercent = nil
+        selection.failoverSites = []
         return selection == RoutingPolicy() ? nil : selection
     }
 }

@@ -32,6 +32,15 @@ extension AnswerEngine {
         return nil
     }
 
+    /// A shortcut to the cached response for remote instances, which saves finding the name's zone.
+    @inline(never)
+    mutating func publishedRemote(_ parsed: ParsedQuery, _ hash: UInt64) -> AnswerBlock? {
+        guard parsed.qtype != ProvidedResponses.missingType, let cache = providedResponses,
+            let node = unsafe cache.table.find(foldedBytes, parsed.nameLength, hash)
+        else { return nil }
+        return current(parsed.qtype, variant(for: parsed), at: node, since: cache.lastChange(at: node))
+    }
+
     /// Returns the cached response for `type` at `node`, unless it was composed before the change `lastChange`.
     @inline(__always)
     private func current(

@@ -10,13 +10,13 @@ extension ProvidedDomain {
         let labels = TreeName.labels(of: owner).dropLast(name.labelCount).map {
             String(decoding: $0, as: UTF8.self)
         }
-        let changes = changeCount
+        let count: UInt64 = changes.count
         let answer = provider.find(labels, type: lookup.type)
         if let notes = lookup.notes {
             notes.setSource(source)
             notes.note(.name, provider.explain(labels))
         }
-        var key = ProvidedResponses.Key(domain: self, name: owner, scope: answer.scope, changes: changes, zone: zone)
+        var key = ProvidedResponses.Key(owner: changes, name: owner, scope: answer.scope, changes: count, zone: zone)
         switch answer.content {
         case .notLoaded:
             lookup.awaitsProvider = true
@@ -45,7 +45,7 @@ extension ProvidedDomain {
     func findPointers(_ lookup: inout Lookup, using resolver: Resolver) -> LookupResult? {
         let owner = lookup.queryName
         guard let address = ReverseName.address(owner) else { return nil }
-        let changes = changeCount
+        let count: UInt64 = changes.count
         guard let (targets, scope) = provider.pointers(to: address), resolver.exactLocation(of: owner) == nil,
             let zone = resolver.zone(of: owner) ?? resolver.zone(of: name.wire)
         else { return nil }
@@ -54,7 +54,7 @@ extension ProvidedDomain {
         lookup.notes?.note(.name, "The address \(address.text) belongs to \(summary).")
         if resolver.domains.isOpenToAll {
             lookup.cache(
-                as: ProvidedResponses.Key(domain: self, name: owner, scope: scope, changes: changes, zone: zone))
+                as: ProvidedResponses.Key(owner: changes, name: owner, scope: scope, changes: count, zone: zone))
         }
         let records = targets.map { PlainRecord(owner: owner, type: .ptr, ttl: ttl, data: .name($0.wire)) }
         return .sections(Sections(answers: records, unifiesTTL: false), nil)
@@ -92,7 +92,7 @@ extension ProvidedDomain {
 extension Lookup {
     /// Records where the response is cached, unless the name is an alias target. An ANY query looks its name up several
     /// times, and the first lookup has the oldest data.
-    fileprivate mutating func cache(as key: ProvidedResponses.Key) {
+    mutating func cache(as key: ProvidedResponses.Key) {
         if outerChain.isEmpty, providedKey == nil { providedKey = key }
     }
 }

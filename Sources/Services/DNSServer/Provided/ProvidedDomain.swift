@@ -2,21 +2,13 @@ package import DNSWire
 import Synchronization
 
 /// A domain whose records come from another module's `RecordProvider` instead of the registry.
-///
-/// Changes are numbered. Each scope stores the number of its last change, and each cached response the number that was
-/// current before its data was read. A response is valid until its scope has a later change.
-///
-/// SAFETY: `lastChanges` has `ChangeScope.count` initialized elements for the lifetime of this object, and every index
-/// is masked to that range.
-@safe
-package final class ProvidedDomain: NameScheme, @unchecked Sendable {
+package final class ProvidedDomain: NameScheme {
     package let name: OwnerName
     package let summary: String
     package let source: AnswerSource
     let provider: any RecordProvider
     private let ttlSeconds: Atomic<UInt32>
-    private let changes = Atomic<UInt64>(0)
-    private let lastChanges: UnsafeMutablePointer<Atomic<UInt64>>
+    let changes = ScopeChanges()
 
     /// - Parameters:
     ///   - summary: What the names are called in explanations.
@@ -29,20 +21,10 @@ package final class ProvidedDomain: NameScheme, @unchecked Sendable {
         self.source = source
         self.provider = provider
         ttlSeconds = Atomic(ttl)
-        unsafe lastChanges = .allocate(capacity: ChangeScope.count)
-        for index in 0..<ChangeScope.count { unsafe (lastChanges + index).initialize(to: Atomic(0)) }
-    }
-
-    deinit {
-        unsafe lastChanges.deinitialize(count: ChangeScope.count)
-        unsafe lastChanges.deallocate()
     }
 
     /// Invalidates the cached responses of `scopes`. Call this after the provider's data has changed.
-    package func invalidate(_ scopes: some Sequence<ChangeScope>) {
-        let change = changes.add(1, ordering: .sequentiallyConsistent).newValue
-        for scope in scopes { unsafe lastChanges[Int(scope.number)].max(change, ordering: .releasing) }
-    }
+    package func invalidate(_ scopes: some Sequence<ChangeScope>) { changes.invalidate(scopes) }
 
     /// Changes the TTL, and invalidates all cached responses of `view`.
     package func setTTL(_ seconds: UInt32, in view: DNSView) {
@@ -51,15 +33,6 @@ package final class ProvidedDomain: NameScheme, @unchecked Sendable {
     }
 
     var ttl: UInt32 { ttlSeconds.load(ordering: .acquiring) }
-
-    /// The number of the latest change. Read it before the provider's data.
-    var changeCount: UInt64 { changes.load(ordering: .sequentiallyConsistent) }
-
-    /// Returns the number of the latest change in the scope with this number.
-    @inline(__always)
-    func lastChange(inScope number: UInt32) -> UInt64 {
-        unsafe lastChanges[Int(number) & (ChangeScope.count - 1)].load(ordering: .acquiring)
-    }
 
     // MARK: NameScheme
 

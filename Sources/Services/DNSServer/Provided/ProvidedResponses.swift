@@ -1,16 +1,17 @@
 import DNSWire
 
-/// The response cache of all provided domains. Readers use it lock-free, and a change invalidates only its own scope.
+/// The response cache of all provided domains and of remote instances. Readers use it lock-free, and a change
+/// invalidates only its own scope.
 ///
 /// NXDOMAIN is cached at the highest missing ancestor, so one entry such as `com.svc.cluster.local` covers every name
 /// that a search path produces below it. When the cache is full, random names are evicted.
 final class ProvidedResponses: Sendable {
     /// Where a response is cached, and what it depends on.
     struct Key {
-        let domain: ProvidedDomain
+        let owner: ScopeChanges
         var name: [UInt8]
         let scope: ChangeScope
-        /// The domain's change count before the data was read.
+        /// The owner's change count before the data was read.
         let changes: UInt64
         /// The zone whose stamp the response carries.
         let zone: Int
@@ -20,7 +21,7 @@ final class ProvidedResponses: Sendable {
 
     /// The cache's contents, protected by the view's lock.
     struct Usage {
-        /// Each node's number is the index of its domain times `ChangeScope.count`, plus its scope.
+        /// Each node's number is the index of its owner times `ChangeScope.count`, plus its scope.
         fileprivate var names: [NameNode] = []
         fileprivate(set) var usedBytes = 0
         fileprivate(set) var evictions = 0
@@ -31,13 +32,13 @@ final class ProvidedResponses: Sendable {
     /// This cache may use `1 / share` of the memory for all responses.
     private static let share = 3
 
-    private let domains: [ProvidedDomain]
+    private let owners: [ScopeChanges]
     /// The names that have cached responses. It uses the same hashes as the view's table.
     let table: NameTable
 
     /// - Parameter seed: The seed of the view's table.
-    init(_ domains: [ProvidedDomain], seed: UInt64, answers: AnswerMemory) {
-        self.domains = domains
+    init(_ owners: [ScopeChanges], seed: UInt64, answers: AnswerMemory) {
+        self.owners = owners
         table = NameTable(seed: seed, answers: answers)
     }
 
@@ -46,14 +47,14 @@ final class ProvidedResponses: Sendable {
     /// Returns the number of the latest change that affects the responses at a node of `table`.
     @inline(__always)
     func lastChange(at node: NameNode) -> UInt64 {
-        domains[Int(node.number) / ChangeScope.count].lastChange(inScope: node.number)
+        owners[Int(node.number) / ChangeScope.count].lastChange(inScope: node.number)
     }
 
     /// Publishes a response, or returns false if there is no room. Call this under the view's lock.
     func publish(_ answer: AnswerBlock, as key: Key, _ state: inout ViewState) -> Bool {
         let limit = table.answers.limit / Self.share
         let needed = answer.allocatedBytes + NameNode.size(key.name.count)
-        guard needed <= limit, let index = domains.firstIndex(where: { $0 === key.domain }) else { return false }
+        guard needed <= limit, let index = owners.firstIndex(where: { $0 === key.owner }) else { return false }
         while state.providedUse.usedBytes + needed > limit, evictOne(&state) {}
         guard state.tree.makeRoom(for: answer, state.zones) else { return false }
         let epochs = state.tree.epochs
@@ -101,6 +102,7 @@ extension DNSView {
         case .answer(let composed, _) where !key.isMissing && Self.isCacheable(lookup.type):
             answer = composed
             answer.variant = lookup.variant
+            if answer.isNoData, lookup.maxNegativeTTL != .max { answer.uniformTTLCap = lookup.maxNegativeTTL }
         default: return nil
         }
         answer.zone = (UInt32(truncatingIfNeeded: key.zone), base.zones.stamp(key.zone))

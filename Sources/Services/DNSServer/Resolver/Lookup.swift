@@ -66,7 +66,9 @@ package struct Lookup {
     var lacksEntries = false
     /// Whether a name was looked up in a `RecordProvider` that has yet to be loaded.
     var awaitsProvider = false
-    /// Where the response is cached, if the query name is in the `ProvidedDomain`.
+    /// Whether a name needed the copy of a site that has yet to be loaded.
+    var awaitsSite: Bool = false
+    /// Where the response is cached, if it belongs in `ProvidedResponses`.
     var providedKey: ProvidedResponses.Key?
     /// The questions that must be forwarded before the response can be completed.
     package var missing: Set<ExternalQuestion> = []
@@ -235,6 +237,10 @@ package struct NameLocation {
     var isSynthesized = false
     /// The zone of a `ZoneName` whose response is cached at the `node` of its service.
     var namedZone: [UInt8]?
+    var site: SiteContent?
+
+    /// Whether this site has no data at the name.
+    var isEmpty: Bool { node == nil && file == nil && dynamic == nil }
 
     package static var synthesized: NameLocation { NameLocation(isSynthesized: true) }
 

@@ -30,6 +30,7 @@ package protocol LookupObserver: AnyObject, Sendable {
     func noteLocalAddress()
     func notePointer(toService service: [UInt8], isUsed: Bool)
     func noteUniformTTL()
+    func noteUnloadedSite()
 
     // MARK: Aliases
 

@@ -23,7 +23,7 @@ enum NameProvider: CaseIterable {
     case queryWildcard
     /// RFC 2782 and DNS-SD names, such as `_web._tcp`.
     case serviceName
-    /// The zone file's records, the dynamic records and the registrations at the name.
+    /// The zone file's records, the dynamic records and the registrations at the name, or those of another site.
     case ownRecords
     /// `ZONE._zone.SERVICE` and its parent.
     case zoneName
@@ -68,9 +68,11 @@ extension Resolver {
         lookup.notes?.note(zone)
         let found = exactLocation(of: lookup.queryName)
         for provider in NameProvider.ordered {
-            if let result = find(in: provider, zone, number: number, found: found, &lookup) { return result }
+            guard let result = find(in: provider, zone, number: number, found: found, &lookup) else { continue }
+            if lookup.awaitsSite, case .nxdomain = result { break }
+            return result
         }
-        return .nxdomain(zone: number)
+        return lookup.awaitsSite ? .sections(Sections(end: .unanswered), nil) : .nxdomain(zone: number)
     }
 
     /// Returns nil if the name is not the provider's.
@@ -122,7 +124,10 @@ extension Resolver {
                 !instanceNames(for: name).contains(where: { belongsToService($0) })
             else { return result }
             return nil
-        case .ownRecords: return found.map { find(at: $0, isCacheable: isCacheable, &lookup) }
+        case .ownRecords:
+            guard let found else { return nil }
+            cacheBySiteScope(found, zone: number, &lookup)
+            return find(at: found, isCacheable: isCacheable, &lookup)
         case .zoneName:
             guard zone.authority.isDomain, !isForUpdate, let zoneName = ZoneName(name) else { return nil }
             return find(zoneName, &lookup)
@@ -192,6 +197,7 @@ extension Resolver {
         if isQueryWildcard(name, in: zone, &lookup) { return true }
         return VirtualName(name, in: zone) != nil || isProbeName(name, in: zone)
             || zone.authority.isDomain && ZoneName(name) != nil
+            || siteContent(at: name, beside: NameLocation(node: node(of: name)))?.exists == true
     }
 
     private func isProbeName(_ name: [UInt8], in zone: ServedZone) -> Bool {

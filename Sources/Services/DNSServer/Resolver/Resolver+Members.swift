@@ -7,6 +7,11 @@ package struct NameMember {
     package let registration: Registration
     /// The leaf name. It is the SRV or MX target if the host is an address.
     package let name: [UInt8]
+    /// For an instance of another site, the parent of its SRV target.
+    var remoteTargets: [UInt8]?
+
+    package var isRemote: Bool { remoteTargets != nil }
+    var firstLabel: [UInt8] { Array(name[1...].prefix(Int(name[0]))) }
 
     package init(entry: Entry, registration: Registration, name: [UInt8]) {
         (self.entry, self.registration, self.name) = (entry, registration, name)

@@ -8,6 +8,7 @@ extension Resolver {
     func plainAnswer(_ lookup: inout Lookup) -> ComposedResult? {
         guard lookup.type == .a || lookup.type == .srv, lookup.notes == nil, lookup.tenant != nil,
             let location = plainLocation(lookup), let node = location.node,
+            siteContent(at: lookup.queryName, beside: location) == nil,
             let (members, targets) = plainMembers(at: location, node, &lookup)
         else { return nil }
         if let sole = soleAnswer(members, at: location) { return .answer(sole, location: location) }

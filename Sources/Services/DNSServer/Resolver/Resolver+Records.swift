@@ -123,19 +123,31 @@ extension Resolver {
         {
             return apexNameServers(of: file.zone, owner: owner, &lookup)
         }
+        if let members = siteMembers(at: location, &lookup) {
+            guard !members.isEmpty else { return Sections(end: lookup.awaitsSite ? .unanswered : .records) }
+            return sections(of: members, at: location, owner: owner, types: types, chain: chain, &lookup)
+        }
         guard let node = location.node else {
             return Sections(answers: defaultNameServerAddresses(at: location, owner: owner, types: types))
         }
-        // The host of a reverse key is the target of a PTR record, not of an alias.
-        let isReverse = ReverseName.isReverse(node.name)
-        if isReverse, types == [.ptr] {
+        if types == [.ptr], ReverseName.isReverse(node.name) {
             return Sections(answers: reverseNames.keyPointers(at: node, owner: owner, &lookup))
         }
-        let mayAlias = location.file?.hasRecords != true && location.dynamic?.hasData != true && !isReverse
         let members = members(below: node, filter: memberFilter(at: location, types: types), &lookup)
+        return sections(of: members, at: location, owner: owner, types: types, chain: chain, &lookup)
+    }
+
+    private func sections(
+        of members: [NameMember], at location: NameLocation, owner: [UInt8], types: Set<RRType>, chain: [[UInt8]],
+        _ lookup: inout Lookup
+    ) -> Sections {
+        let name: [UInt8]? = location.node?.name
+        // The host of a reverse key is the target of a PTR record, not of an alias.
+        let isReverse: Bool = name.map(ReverseName.isReverse) ?? false
+        let mayAlias = location.file?.hasRecords != true && location.dynamic?.hasData != true && !isReverse
         if types == [.cname] {
             guard mayAlias else { return Sections() }
-            return cnameSections(of: members, owner: owner, depth: TreeName.labelCount(node.name), &lookup)
+            return cnameSections(of: members, owner: owner, depth: name.map(TreeName.labelCount), &lookup)
         }
         guard types.isDisjoint(with: Self.addressTypes) else {
             return policySections(of: grouped(members, &lookup), &lookup) {

@@ -213,6 +213,7 @@ extension Resolver {
     private func target(of member: NameMember, _ lookup: inout Lookup) -> [UInt8]? {
         switch member.registration.host {
         case .ipv4, .ipv6:
+            if let parent = member.remoteTargets { return TreeName.make(labels: [member.firstLabel], under: parent) }
             if let podName = view.entryNames.podName(of: member.entry) { return names.hostName(of: podName) }
             var name = TreeName.stripped(member.name, member.registration.targetStrip)
             // Stripping must not attach the address to another tenant's name.

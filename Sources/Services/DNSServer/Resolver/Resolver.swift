@@ -108,8 +108,10 @@ package struct Resolver {
         let dynamic = zone == nil ? nil : dynamicRRsets(at: name)
         // A name in a zone file takes precedence over a derived name.
         if let treeNode = node, treeNode.isDerived, let file, file.hasRecords { node = nil }
-        return node == nil && file == nil && dynamic == nil
-            ? nil : NameLocation(node: node, file: file, dynamic: dynamic)
+        var location = NameLocation(node: node, file: file, dynamic: dynamic)
+        location.site = siteContent(at: name, beside: location)
+        location.isSynthesized = location.isEmpty
+        return location.isEmpty && location.site?.exists != true ? nil : location
     }
 
     /// Returns the source of a name's records: the name itself, or the wildcard that covers it (RFC 4592).
@@ -135,10 +137,11 @@ package struct Resolver {
     }
 
     /// Whether a missing lowercased name must exist for a query with DO, because it is in a signed zone and above
-    /// another zone. A validator looks for DS records at each name between the two.
+    /// another zone or a remote name. A validator looks for DS records at each name between two zones, and takes a
+    /// signed NXDOMAIN to deny all names below (RFC 8020).
     package func isBetweenZones(_ name: [UInt8], _ lookup: Lookup) -> Bool {
         guard lookup.variant == .dnssec, zone(of: name).map(zones.isSigned) == true else { return false }
-        return zones.isAboveZone(name)
+        return zones.isAboveZone(name) || isAboveRemoteNames(name)
             || router.stubs?.hasZone(below: name, includingDefault: mayQuery(Domains.defaultTenant, lookup)) == true
     }
 
@@ -159,6 +162,7 @@ package struct Resolver {
             }
             guard let wildcard = wildcard(below: encloser, in: zone) else { return nil }
             guard !zone.isPresigned else { return wildcard }
+            guard !isReservedForSites(name) else { return nil }
             // While the registry has a gap, any name directly below a domain may belong to a service.
             let hasGap = view.lacksEntries || view.awaitsSource && domains.owner(of: name) == Domains.defaultTenant
             if hasGap, wildcard.file == nil, domains.isDomain(encloser) { return nil }
@@ -197,9 +201,14 @@ package struct Resolver {
     // MARK: Negative responses that the recovery of an instance would change
 
     /// Lowers `lookup.maxNegativeTTL` if a failing or drained instance would give a lowercased name records of `types`,
-    /// or if the name has no other instances.
+    /// if the name has no other instances, or if it depends on another site.
     func limitNegativeTTL(of name: [UInt8], types: Set<RRType>, _ lookup: inout Lookup) {
         lookup.readsUnavailableNames = true
+        for source in view.sites == nil ? [] : instanceNames(for: name) {
+            guard let content = siteContent(at: source, beside: NameLocation(node: node(of: source))) else { continue }
+            lookup.maxNegativeTTL = UnavailableNames.maxNegativeTTL
+            if let notes = lookup.notes { explain(content, to: notes) }
+        }
         guard view.unavailableNames.isUsed else { return }
         for source in instanceNames(for: name) {
             let (counts, lastChange): (UnavailableNames.Counts?, UInt64) = view.read {

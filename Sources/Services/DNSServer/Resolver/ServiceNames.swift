@@ -65,18 +65,19 @@ struct ServiceNames {
         var exists = found != nil
         var owner: [UInt8]?
         switch name {
-        case .branch(let under): exists = exists || resolver.hasMembers(under, &lookup)
+        case .branch(let under):
+            exists = exists || resolver.hasMembers(under, &lookup) || resolver.isAboveRemoteNames(under)
         case .service(let label, let isUDP, let under):
             members = serviceMembers(label, isUDP: isUDP, under: under, &lookup)
             pointers = members.compactMap { member in
-                resolver.names.plainLabel(of: member.name).flatMap {
+                instanceLabel(of: member).flatMap {
                     TreeName.make(labels: [$0], under: lookup.queryName)
                 }
             }
         case .instance(let label, let service, let isUDP, let under):
             lookup.isOpenEnded = true
             members = serviceMembers(service, isUDP: isUDP, under: under, &lookup) {
-                resolver.names.plainLabel(of: $0.name) == label
+                instanceLabel(of: $0) == label
             }
             owner = lookup.queryName
         case .browsing(let domain): pointers = browsedServices(domain: domain, &lookup)
@@ -104,8 +105,10 @@ struct ServiceNames {
         var sections = Sections()
         if lookup.type == .ptr {
             for member in members { lookup.notes?.use(member) }
+            let ttl: UInt32 = min(
+                resolver.configuration.minTTL, members.first?.isRemote == true ? PeerSites.maxTTL : .max)
             sections.answers = Set(pointers).sorted { $0.lexicographicallyPrecedes($1) }.map {
-                .init(owner: lookup.queryName, type: .ptr, ttl: resolver.configuration.minTTL, data: .name($0))
+                .init(owner: lookup.queryName, type: .ptr, ttl: ttl, data: .name($0))
             }
         } else {
             sections = resolver.sections(of: members, owner: lookup.queryName, &lookup)
@@ -126,6 +129,10 @@ struct ServiceNames {
         return .sections(exact, location)
     }
 
+    private func instanceLabel(of member: NameMember) -> [UInt8]? {
+        member.isRemote ? member.firstLabel : resolver.names.plainLabel(of: member.name)
+    }
+
     /// Returns the instances at `<label>.<under>` whose endpoint uses the queried protocol. If there are none, `label`
     /// may be the name of a port of the Kubernetes service `under`.
     private func serviceMembers(
@@ -139,6 +146,7 @@ struct ServiceNames {
         }
         guard let name = TreeName.make(labels: [label], under: under), resolver.domains.mayShow(name, lookup.tenant)
         else { return [] }
+        if let remote = resolver.siteMembers(at: name, &lookup) { return remote.filter(isListed) }
         if let node = resolver.names.node(of: name),
             var own = resolver.readTree(&lookup, { $0.ownName(of: node) }).flatMap(ServiceLabel.init)
         {

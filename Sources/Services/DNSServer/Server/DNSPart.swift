@@ -30,11 +30,12 @@ package final class DNSPart: Service, ServerPart {
     package init(
         _ configuration: DNSConfiguration, context: ServerContext, registry: Registry, clock: RegistryClock,
         forwarding: any ForwardingProvider, taps: [QueryRecorderFactory],
-        nameSchemes: [any NameScheme]
+        nameSchemes: [any NameScheme], sites: PeerSites? = nil
     ) {
         let recursion = forwarding.initialRecursion
         var view = configuration.viewConfiguration(recursion: recursion)
         for scheme in nameSchemes { view.serve(scheme) }
+        view.sites = sites
         var options = DNSServerConfiguration(
             listen: configuration.listen.compactMap(\.socketAddress),
             threads: configuration.threads ?? System.coreCount, view: view, allowRecursion: recursion.clients,

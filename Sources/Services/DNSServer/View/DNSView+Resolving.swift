@@ -72,7 +72,9 @@ extension DNSView {
             }
             if resolver.isUnreliableNegative(resolution, &lookup) { return .failure(.invalidData) }
             if resolver.mayDenyUnknownEntry(resolution, &lookup) { return .failure(.notReady) }
-            if lookup.awaitsProvider, case .answer(let answer, _) = resolution, answer.rcode == .servFail {
+            if lookup.awaitsProvider || lookup.awaitsSite, case .answer(let answer, _) = resolution,
+                answer.rcode == .servFail
+            {
                 return .failure(.notReady)
             }
             if resolution.isNegative { resolver.limitNegativeTTL(of: queryName, types: [type], &lookup) }

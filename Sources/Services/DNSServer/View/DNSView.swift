@@ -14,6 +14,8 @@ package final class DNSView: RegistryObserver, Sendable {
     let epochs: Epochs
     let synthesizedNames: SynthesizedNames
     let providedResponses: ProvidedResponses?
+    /// Nil without `--site`, and in a replica, because zone transfers carry no remote instances.
+    let sites: PeerSites?
     let unavailableNames: UnavailableNames
     package let withheld: Mutex<WithheldInstances> = Mutex(WithheldInstances())
     package let domains: Domains
@@ -80,7 +82,9 @@ package final class DNSView: RegistryObserver, Sendable {
         let memory = AnswerMemory(limit: responseBytes)
         let table = NameTable(seed: seed, answers: memory)
         synthesizedNames = SynthesizedNames(seed: seed, answers: memory)
-        let provided = configuration.providedDomains
+        let sites: PeerSites? = isReplica ? nil : configuration.sites
+        self.sites = sites
+        let provided: [ScopeChanges] = configuration.providedDomains.map(\.changes) + (sites.map { [$0.changes] } ?? [])
         providedResponses = provided.isEmpty ? nil : ProvidedResponses(provided, seed: seed, answers: memory)
         unavailableNames = UnavailableNames(seed: seed, answers: memory)
         let domains = configuration.domains
@@ -108,8 +112,8 @@ package final class DNSView: RegistryObserver, Sendable {
                     retainedNames: retainedNames),
                 unavailable: isReplica
                     ? nil : UnavailableNames.Index(unavailableNames, departedNames: max(1, retainedNames / 8)),
-                absent: AbsentInstances(maxBytes: responseBytes / 4), localities: configuration.localities, clock: clock
-            ))
+                absent: AbsentInstances(maxBytes: responseBytes / 4), localities: configuration.localities,
+                sites: sites, clock: clock))
     }
 
     private static func names(of domains: Domains, _ table: NameTable) -> FixedNames {
@@ -183,6 +187,9 @@ package final class DNSView: RegistryObserver, Sendable {
         conflictBytes.store(state.tree.conflictBytes, ordering: .relaxed)
         changes.store(state.changes, ordering: .releasing)
     }
+
+    /// Invalidates the responses that depend on several names, after a change outside the registry.
+    func noteExternalChange() { state.withLock { noteChange(&$0) } }
 
     /// Builds the served form of a parsed zone. Takes time linear in its size, without blocking readers or writers.
     ///
@@ -365,6 +372,14 @@ package final class DNSView: RegistryObserver, Sendable {
     /// The same, but returns nil if the lock is busy and the caller may not wait.
     func read<Result: Sendable>(mayWait: Bool, _ body: (borrowing ViewState) -> Result) -> Result? {
         state.withLock(mayWait: mayWait) { body($0) }
+    }
+
+    /// Like `read`, for a caller that also needs the reads of `ViewTree+Reads`.
+    func inspect<Result: Sendable>(_ body: (inout ViewState) -> Result) -> Result {
+        state.withLock { state in
+            state.tree.steps = 0
+            return body(&state)
+        }
     }
 
     /// The numbers of names in the tree, retired blocks and entries in `MemberCache`.

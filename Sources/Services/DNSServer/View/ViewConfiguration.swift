@@ -28,6 +28,8 @@ package struct ViewConfiguration: Sendable {
     /// The names that the PTR records of instances point to.
     package var ptrNames = PTRNames.instance
     package var localities: LocalityMap = .empty
+    /// Nil without `--site`.
+    package var sites: PeerSites?
     /// The domains whose names are synthesized by a `NameScheme`.
     private(set) var nameSchemes: [any NameScheme] = []
     /// Those of them whose records come from a `RecordProvider`.

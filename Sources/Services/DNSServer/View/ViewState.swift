@@ -20,6 +20,9 @@ package struct ViewState {
     var absent: AbsentInstances
     /// That of the configuration that the current zones were built with.
     var localities: LocalityMap
+    let sites: PeerSites?
+    /// The sites in the policies of the default namespace.
+    var siteFailovers = ServiceTable<[String]>()
     private(set) var updateSerials = UpdateSerials()
     /// Nil in a replica, which sends no negative responses.
     private(set) var unavailable: UnavailableNames.Index?
@@ -33,8 +36,9 @@ package struct ViewState {
 
     init(
         names: EntryNames, zones: ZoneTable, tree: ViewTree, unavailable: UnavailableNames.Index?,
-        absent: AbsentInstances, localities: LocalityMap, clock: RegistryClock
+        absent: AbsentInstances, localities: LocalityMap, sites: PeerSites?, clock: RegistryClock
     ) {
+        self.sites = sites
         self.absent = absent
         self.localities = localities
         self.unavailable = unavailable
@@ -160,8 +164,9 @@ package struct ViewState {
         let staysServed: Bool = !isVisible && named.change.current.map { serves($0) } == true
         let now = clock.monotonicMilliseconds
         let changesZones: Bool = updateAbsentInstances(named, now: now)
+        let changesSite: Bool = invalidateSiteChoice(after: named.change)
         return unavailable?.apply(named, staysServed: staysServed, &tree, zones, now: now) == true || isVisible
-            || changesZones
+            || changesZones || changesSite
     }
 
     private mutating func apply(_ change: DynamicChange) -> Bool {

@@ -1,0 +1,68 @@
+import Basics
+import JSON
+
+/// One line of the stream between two sites.
+enum ExportMessage: Equatable, Sendable {
+    /// The following instances replace all earlier ones.
+    case snapshot(site: String)
+    case put(ExportedInstance)
+    case remove(ExportedInstance.Key)
+    /// The preceding messages take effect together. It also shows that an idle stream is alive.
+    case commit
+
+    static let path: String = "/api/v1/site/exports"
+    /// The longest time between two commits.
+    static let commitInterval: Duration = .seconds(1)
+    static let maxBytes: Int = 1 << 20
+
+    /// Returns nil for a type that a later release has added.
+    init?(line: [UInt8]) throws(LinkError) {
+        var invalid: LinkError {
+            LinkError("sent an invalid message: \(PlainText.quoted(String(decoding: line.prefix(80), as: UTF8.self)))")
+        }
+        guard let json = try? JSONValue.parse(line) else { throw invalid }
+        let key = ExportedInstance.Key(service: json.text("service"), id: json.text("id"))
+        switch json.text("type") {
+        case "snapshot": self = .snapshot(site: json.text("site"))
+        case "commit": self = .commit
+        case "put" where !key.service.isEmpty && !key.id.isEmpty:
+            guard let instance = ExportedInstance(key, json) else { throw invalid }
+            self = .put(instance)
+        case "remove" where !key.service.isEmpty && !key.id.isEmpty: self = .remove(key)
+        case "put", "remove", "": throw invalid
+        default: return nil
+        }
+    }
+
+    func write(into json: inout JSONWriter) {
+        func begin(_ type: String, _ key: ExportedInstance.Key? = nil) {
+            json.beginObject()
+            json.member("type", type)
+            guard let key else { return }
+            json.member("service", key.service)
+            json.member("id", key.id)
+        }
+        switch self {
+        case .snapshot(let site):
+            begin("snapshot")
+            json.member("site", site)
+        case .put(let instance):
+            begin("put", instance.key)
+            instance.write(into: &json)
+        case .remove(let key): begin("remove", key)
+        case .commit: begin("commit")
+        }
+        json.endObject()
+        json.endLine()
+    }
+}
+
+/// Why a stream from another site has ended.
+struct LinkError: Error, Equatable {
+    /// Completes a sentence that starts with the server's URL.
+    let why: String
+    /// Whether the exports do not fit in memory, so that the site's other nodes would fail too.
+    var isOverLimit: Bool = false
+
+    init(_ why: String) { self.why = why }
+}

@@ -1,0 +1,80 @@
+import DNSServer
+import JSON
+import RegistryStore
+
+/// What other sites learn about an instance. It has no lease, check or check output, so those cause no traffic.
+struct ExportedInstance: Equatable, Sendable {
+    struct Key: Hashable, Sendable {
+        let service: String
+        let id: String
+    }
+
+    let key: Key
+    let host: ServiceHost
+    let port: Int
+    let endpointType: String
+    let isHealthy: Bool
+    let priority: Int
+    let weight: Int?
+    /// In seconds; 0 if the instance has none of its own.
+    let ttl: UInt32
+    let locality: Locality?
+    /// See `SiteCopy`.
+    let subdomains: [String]
+
+    var registration: Registration {
+        let attributes = InstanceAttributes(
+            service: key.service, id: key.id, status: isHealthy ? "UP" : "DOWN", endpointType: endpointType,
+            endpoint: "")
+        var registration = Registration(
+            host: host, port: port, ttl: ttl, instance: attributes.replacing(locality: locality))
+        registration.srvPriority = priority
+        registration.srvWeight = weight
+        return registration
+    }
+
+    /// Writes all fields but the key.
+    func write(into json: inout JSONWriter) {
+        json.member("host", host.text)
+        json.member("port", Int64(port))
+        json.member("protocol", endpointType)
+        json.member("healthy", json: .bool(isHealthy))
+        json.member("priority", Int64(priority))
+        if let weight { json.member("weight", Int64(weight)) }
+        if ttl > 0 { json.member("ttl", Int64(ttl)) }
+        if let locality { json.member("locality", locality.description) }
+        json.member("subdomains", subdomains)
+    }
+}
+
+extension ExportedInstance {
+    /// Returns nil unless the entry is an instance with a host and a name in the default domain.
+    init?(_ entry: Entry, names: EntryNames, _ configuration: ViewConfiguration) {
+        guard let identity = entry.identity, let registration = entry.registration, registration.host != .none else {
+            return nil
+        }
+        self.init(
+            key: Key(service: identity.service, id: identity.id), host: registration.host, port: registration.port,
+            endpointType: entry.instance?.endpointType ?? "", isHealthy: entry.isAnswered,
+            priority: configuration.defaults.priority(of: registration), weight: registration.srvWeight,
+            ttl: registration.ttl, locality: configuration.localities.locality(of: registration),
+            subdomains: names.subdomains(of: entry))
+        if subdomains.isEmpty { return nil }
+    }
+
+    /// Returns nil if a required field is missing or invalid.
+    init?(_ key: Key, _ json: JSONValue) {
+        // The range is limited, so that sums of weights cannot overflow.
+        func number(_ name: String) -> Int? { json.member(name)?.int64Value.map { Int(Int32(clamping: $0)) } }
+        guard !json.text("host").isEmpty, let port = number("port"), let priority = number("priority"),
+            let isHealthy = json.member("healthy")?.boolValue,
+            case let subdomains = json.strings("subdomains"),
+            subdomains.allSatisfy({ $0.utf8.count < TreeName.maxBytes })
+        else { return nil }
+        self.init(
+            key: key, host: ServiceHost(text: json.text("host")), port: port, endpointType: json.text("protocol"),
+            isHealthy: isHealthy, priority: priority, weight: number("weight"),
+            ttl: json.member("ttl")?.uint32Value ?? 0, locality: Locality(json.text("locality")), subdomains: subdomains
+        )
+    }
+}

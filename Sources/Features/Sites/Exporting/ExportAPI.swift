@@ -1,0 +1,131 @@
+import APISupport
+import DNSServer
+import HTTPServer
+import JSON
+import Metrics
+import RegistryStore
+import ServerRuntime
+import Settings
+import Synchronization
+
+/// Streams this site's exports to the nodes of other sites.
+final class ExportAPI: ServerPart {
+    private static let maxStreams: Int = 256
+    private static let chunkBytes: Int = 64 << 10
+    /// Changes are combined for this long, because each commit makes a follower copy its table of services.
+    private static let pause: Duration = .milliseconds(50)
+    private static let failure: String = "Failed to export services"
+
+    /// Nil without `--site`.
+    private let site: String?
+    private let patterns: Mutex<[String]>
+    private let registry: Registry
+    private let view: DNSView
+    /// Separate from those of the event streams, so that local clients cannot lock other sites out.
+    private let streams = HTTPCounters()
+    private let openStreams = Atomic<Int>(0)
+    private let sentBytes = Atomic<Int>(0)
+
+    init(site: String?, patterns: [String], registry: Registry, view: DNSView) {
+        self.site = site
+        self.patterns = Mutex(patterns)
+        self.registry = registry
+        self.view = view
+    }
+
+    func addRoutes(to routes: inout RouteTable<Operation>) {
+        let operation = Operation("FollowSite", access: .tenant) { [self] invocation async throws(APIError) in
+            try open(for: invocation.namespace)
+        }
+        routes.add(.get, ExportMessage.path, operation.with(scopedTokens: .sitePeers))
+    }
+
+    private func open(for namespace: Namespace) throws(APIError) -> HTTPResponse {
+        guard namespace == .default else {
+            throw APIError(.forbidden, Self.failure, detail: "use a token from 'regdns token --site-peer'")
+        }
+        guard let site else { throw APIError(.conflict, Self.failure, detail: "this node runs without --site") }
+        try checkCompleteness()
+        let slot = try StreamSlot(streams, limit: Self.maxStreams)
+        return HTTPResponse(
+            status: .ok, headers: [.contentType: "application/x-ndjson", .cacheControl: "no-store"],
+            body: .stream { [self] send in
+                openStreams.add(1, ordering: .relaxed)
+                defer { openStreams.subtract(1, ordering: .relaxed) }
+                while !Task.isCancelled { try await export(site, through: send) }
+                withExtendedLifetime(slot) {}
+            })
+    }
+
+    /// Sends a snapshot and then the changes. Returns when a new snapshot is needed.
+    private func export(_ site: String, through send: HTTPResponse.Send) async throws {
+        var settings: (patterns: [String], version: UInt64) { (patterns.withLock { $0 }, view.configurationCount) }
+        let initial: (patterns: [String], version: UInt64) = settings
+        var cursor = ExportCursor(registry: registry, view: view, patterns: initial.patterns)
+        try await commit(cursor.snapshot(), after: .snapshot(site: site), through: send)
+        var deadline: ContinuousClock.Instant = .now + ExportMessage.commitInterval
+        while true {
+            try await Task.sleep(for: Self.pause)
+            await waitForChange(after: cursor.revision, until: deadline)
+            guard settings == initial, let messages = cursor.advance() else { return }
+            guard !messages.isEmpty || deadline <= .now else { continue }
+            try await commit(messages, through: send)
+            deadline = .now + ExportMessage.commitInterval
+        }
+    }
+
+    private func commit(
+        _ messages: some Sequence<ExportMessage>, after first: ExportMessage? = nil, through send: HTTPResponse.Send
+    ) async throws {
+        var json = JSONWriter()
+        func flush() async throws {
+            sentBytes.add(json.count, ordering: .relaxed)
+            try await send(json.takeBytes())
+        }
+        first?.write(into: &json)
+        for message in messages {
+            message.write(into: &json)
+            if json.count >= Self.chunkBytes { try await flush() }
+        }
+        try checkCompleteness()
+        ExportMessage.commit.write(into: &json)
+        try await flush()
+    }
+
+    /// A follower replaces its copy with what it receives, so any gap must send it to another node.
+    private func checkCompleteness() throws(APIError) {
+        if let gap = Completeness.Gap.allCases.first(where: registry.completeness.has) { throw APIError(gap) }
+        guard view.isFilled, view.isRegistryCurrent(now: view.clock.monotonicMilliseconds()) else {
+            throw APIError(.loading)
+        }
+    }
+
+    /// Returns at once if the store has too many waiters, which makes the stream poll.
+    private func waitForChange(after revision: Int64, until deadline: ContinuousClock.Instant) async {
+        await withTaskGroup(of: Void.self) { [registry] group in
+            group.addTask { _ = try? await registry.waitForChange(after: revision) }
+            group.addTask { try? await Task.sleep(until: deadline) }
+            await group.next()
+            group.cancelAll()
+        }
+    }
+
+    // MARK: ServerPart
+
+    var statusFields: [StatusField] { site.map { [("site", $0)] } ?? [] }
+
+    func prepare(_ change: SettingChange) -> SettingChange.Step? {
+        guard change.concerns(SiteSettings.export.spec) else { return nil }
+        return { [self] in patterns.withLock { $0 = change.values.list(SiteSettings.export) } }
+    }
+
+    func metrics() -> [MetricFamily] {
+        guard site != nil else { return [] }
+        return [
+            .gauge(
+                "regdns_site_followers", "Nodes of other sites that follow this one.",
+                openStreams.load(ordering: .relaxed)),
+            .counter("regdns_site_sent_bytes_total", "Bytes sent to other sites.", sentBytes.load(ordering: .relaxed)),
+        ]
+    }
+}

@@ -1,0 +1,67 @@
+import Basics
+import HTTPClient
+import JSON
+import NIOCore
+import NIOHTTP1
+import Settings
+
+/// Reads the exports from one node of another site.
+struct PeerLink: Sendable {
+    private let agent: HTTPAgent
+    private let server: RegistryAddresses.Server
+    private let token: SecretFile?
+
+    /// A node that misses this many commits is frozen or cut off.
+    private static let timeout: Duration = ExportMessage.commitInterval * 3
+
+    init(_ server: RegistryAddresses.Server, of peer: PeerConfiguration) {
+        self.server = server
+        token = peer.token
+        agent = HTTPAgent(
+            HTTPOrigin(host: server.host, port: server.port, isSecure: server.isSecure), tls: peer.addresses.tls?.side,
+            settings: HTTPAgent.Settings(maxIdleConnections: 0))
+    }
+
+    /// The URL without credentials.
+    var url: String { server.originText }
+
+    /// Passes on the messages until the stream ends, and returns the reason.
+    func read(_ receive: (ExportMessage) throws -> Void) async -> LinkError {
+        do {
+            return try await agent.stream(request()) { head, body in
+                guard head.status == .ok else { return Self.error(head.status.code, body: try await body.next()) }
+                try await body.forEachLine(max: ExportMessage.maxBytes) { line in
+                    if let message = try ExportMessage(line: line) { try receive(message) }
+                }
+                return LinkError("ended the stream")
+            }
+        } catch let error as HTTPRequestError {
+            return LinkError(error.why)
+        } catch let error as UserError {
+            return LinkError("was not contacted: \(error.summary)")
+        } catch {
+            return error as? LinkError ?? LinkError("failed: \(error)")
+        }
+    }
+
+    /// Reads the token again, so that it can be replaced without a restart.
+    private func request() throws(UserError) -> HTTPRequest {
+        var request = HTTPRequest(
+            .GET, server.prefix + ExportMessage.path, headers: ["User-Agent": "regdns/\(BuildInfo.version)"])
+        request.timeouts = HTTPTimeouts(connection: Self.timeout, head: Self.timeout, read: Self.timeout)
+        let bearer: String? = try (token?.readToken()).map { "Bearer \($0)" }
+        if let value = bearer ?? server.authorization { request.credentials = ["Authorization": value] }
+        return request
+    }
+
+    private static func error(_ status: UInt, body: ByteBuffer?) -> LinkError {
+        let detail: String =
+            switch status {
+            case 401: "set --peer-site-token-file to a current token from that site's 'regdns token --site-peer'"
+            case 404: "it is not a regdns node that supports sites"
+            default: body.flatMap { try? JSONValue.parse(Array($0.readableBytesView)) }?.text("detail") ?? ""
+            }
+        let suffix: String = detail.isEmpty ? "" : ": " + PlainText.oneLine(String(detail.prefix(300)))
+        return LinkError("responded with status \(status)\(suffix)")
+    }
+}

@@ -1,0 +1,47 @@
+import JSON
+
+/// The state of the link to one site. Times are in monotonic milliseconds.
+struct PeerStatus: Sendable {
+    enum State: String, CaseIterable {
+        /// There is no copy yet.
+        case connecting
+        case connected
+        /// The copy receives no changes.
+        case stale
+        /// The copy is too old to be a failover target.
+        case expired
+    }
+
+    let site: String
+    /// The time of the last commit, or else of the start.
+    var contactAt: Int64
+    /// The node that is being followed.
+    var url: String?
+    var isExpired: Bool = false
+    /// Why each URL has failed since the last commit, by its position.
+    var problems: [Int: String] = [:]
+    var instances: Int = 0
+    var bytes: Int = 0
+    var connections: Int = 0
+
+    var state: State { connections == 0 ? .connecting : isExpired ? .expired : url == nil ? .stale : .connected }
+
+    var problem: String? {
+        problems.isEmpty ? nil : problems.sorted { $0.key < $1.key }.map(\.value).joined(separator: "; ")
+    }
+
+    /// An element of `peer_sites` in `/api/v1/status`.
+    func json(now: Int64, failedOver services: [String]) -> JSONValue {
+        .written { json in
+            json.beginObject()
+            json.member("site", site)
+            json.member("state", state.rawValue)
+            if let url { json.member("url", url) }
+            if state != .connecting { json.member("lag_ms", max(0, now - contactAt)) }
+            json.member("instances", Int64(instances))
+            json.member("failed_over", services)
+            if let problem { json.member("problem", problem) }
+            json.endObject()
+        }
+    }
+}

@@ -1,0 +1,76 @@
+import Basics
+import Synchronization
+
+/// This node's copies of the sites that it follows. `DNSView.update(site:services:_:)` changes them.
+package final class PeerSites: Sendable {
+    package struct Peer: Sendable {
+        /// Nil until the first one has arrived.
+        package var copy: SiteCopy?
+        /// Whether the site has been out of contact for too long to be a failover target.
+        package var isExpired: Bool = false
+        /// Whether the copy is receiving changes.
+        package var isConnected: Bool = false
+    }
+
+    /// The longest TTL of a remote instance's records, in seconds.
+    static let maxTTL: UInt32 = 5
+
+    /// The name of this node's own site.
+    let local: String
+    let changes = ScopeChanges()
+    /// Never locked under the view's lock.
+    fileprivate let state: Mutex<[String: Peer]>
+    /// A bit for the hash of each label whose service has ever had site failover.
+    private let failoverLabels = InlineArray<1_024, Atomic<UInt64>> { _ in Atomic(0) }
+
+    package init(local: String, peers: [String]) {
+        self.local = local
+        state = Mutex(peers.reduce(into: [:]) { $0[$1] = Peer() })
+    }
+
+    var peers: [String: Peer] { state.withLock { $0 } }
+
+    /// A lock-free filter that is true for every label of a service with site failover, and for few others.
+    @inline(__always)
+    func mayFailOver(_ label: some Sequence<UInt8>) -> Bool {
+        let (word, mask): (Int, UInt64) = Self.position(of: label)
+        return failoverLabels[word].load(ordering: .acquiring) & mask != 0
+    }
+
+    /// Any option of a policy may change the responses for remote instances.
+    func policyDidChange(of service: String, hasFailover: Bool) {
+        let labels: Set<String> = TreeLabel.queryLabels(of: service)
+        for label in labels where hasFailover {
+            let (word, mask): (Int, UInt64) = Self.position(of: label.utf8)
+            failoverLabels[word].bitwiseOr(mask, ordering: .releasing)
+        }
+        changes.invalidate(labels.map { ChangeScope($0) })
+    }
+
+    @inline(__always)
+    private static func position(of label: some Sequence<UInt8>) -> (word: Int, mask: UInt64) {
+        let hash: UInt64 = FNV1a(label).value
+        return (Int(hash >> 6 & 1_023), 1 << (hash & 63))
+    }
+}
+
+extension DNSView {
+    /// Changes what the node knows about a peer site, and invalidates the responses that depend on it.
+    ///
+    /// - Parameter services: The services that are affected, or nil for all.
+    package func update(site: String, services: Set<String>?, _ change: (inout PeerSites.Peer) -> Void) {
+        guard let sites else { return }
+        let scopes: [ChangeScope]? = services?.flatMap { TreeLabel.queryLabels(of: $0.lowercased()) }.map {
+            ChangeScope($0)
+        }
+        // Returning the old value frees it outside the lock.
+        _ = sites.state.withLock { peers -> PeerSites.Peer? in
+            guard var peer = peers[site] else { return nil }
+            change(&peer)
+            // Under the lock, so that no old response is served after a new one.
+            if let scopes { sites.changes.invalidate(scopes) } else { sites.changes.invalidateAll() }
+            noteExternalChange()
+            return peers.updateValue(peer, forKey: site)
+        }
+    }
+}

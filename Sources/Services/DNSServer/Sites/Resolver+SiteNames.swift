@@ -1,0 +1,137 @@
+import DNSWire
+import RegistryStore
+
+/// What sites contribute to a name: to a `SiteName`, or to one that has site failover and no healthy local instance.
+struct SiteContent {
+    enum Instances {
+        /// The healthy instances of a service that have the subdomain.
+        case remote(site: String, service: String, SiteCopy.Service, subdomain: String)
+        /// The instance of an SRV target.
+        case target(site: String, service: String, label: String, Entry)
+        /// The healthy instances at a name of the node's own site.
+        case local(NameNode, isInSubdomain: Bool)
+        /// The name exists only because others are below it.
+        case below
+        case notLoaded
+        case missing
+    }
+
+    var instances: Instances
+    /// Set if the response changes only with this scope, as long as the name has no local data.
+    var scope: ChangeScope?
+    /// The count of `PeerSites.changes` before the data was read.
+    var changes: UInt64 = 0
+    var failover: SiteFailover?
+
+    var exists: Bool { if case .missing = instances { false } else { true } }
+}
+
+/// Decides which names concern other sites.
+extension Resolver {
+    /// Returns nil if sites have no effect on a lowercased name.
+    ///
+    /// - Parameter local: The other data at the name.
+    func siteContent(at name: [UInt8], beside local: NameLocation) -> SiteContent? {
+        guard let sites = view.sites, !isForUpdate,
+            sites.mayFailOver(name[1...].prefix(Int(name[0]))) || SiteName.mayMatch(name),
+            let labels = siteLabels(of: name)
+        else { return nil }
+        let changes: UInt64 = sites.changes.count
+        var content: SiteContent?
+        switch SiteName(labels) {
+        case nil: content = failover(at: name, labels, beside: local, sites)
+        case _ where !local.isEmpty: return nil
+        case .target(let path): content = target(path, sites)
+        case .service(let site?, let label, let subdomain):
+            content = service(label, subdomain: subdomain, at: TreeName.stripped(name, 2), in: site, sites)
+        case .service(nil, _, _):
+            let base: [UInt8] = TreeName.stripped(name, 1)
+            let isLoaded: Bool = sites.peers.values.allSatisfy { $0.copy != nil }
+            let exists: Bool = node(of: base) != nil || isAboveRemoteNames(base)
+            content = SiteContent(instances: exists ? .below : isLoaded ? .missing : .notLoaded)
+        }
+        content?.changes = changes
+        return content
+    }
+
+    /// Whether a name is above the SRV targets, or a service or subdomain that has healthy instances in a peer site.
+    func isAboveRemoteNames(_ name: [UInt8]) -> Bool {
+        guard let sites = view.sites, let labels = siteLabels(of: name) else { return false }
+        if labels == ["dns"] { return true }
+        let subdomain: String = labels.dropFirst().joined(separator: ".")
+        return sites.peers.values.compactMap(\.copy).contains { copy in
+            copy.subdomainCounts[labels.joined(separator: ".")] != nil
+                || labels.first.flatMap(copy.service(withLabel:))?.content.healthyCounts[subdomain] != nil
+        }
+    }
+
+    /// Whether a missing name may get remote instances later. As with local services, no wildcard covers it.
+    func isReservedForSites(_ name: [UInt8]) -> Bool {
+        guard view.sites != nil, let labels = siteLabels(of: name) else { return false }
+        return SiteName(labels) != nil
+            || labels.count == 1 && view.read { $0.siteFailovers.service(withLabel: labels[0]) } != nil
+    }
+
+    private func siteLabels(of name: [UInt8]) -> [String]? {
+        domains.labels(belowDefaultDomain: name)?.map { String(decoding: $0, as: UTF8.self) }
+    }
+
+    private func service(
+        _ label: String, subdomain: String, at base: [UInt8], in site: String, _ sites: PeerSites
+    ) -> SiteContent? {
+        if site == sites.local {
+            guard let node = node(of: base),
+                view.inspect({ $0.hasHealthyInstance(of: label, at: node, isInSubdomain: !subdomain.isEmpty) })
+            else { return SiteContent(instances: .missing) }
+            return SiteContent(instances: .local(node, isInSubdomain: !subdomain.isEmpty))
+        }
+        guard let peer = sites.peers[site] else { return nil }
+        guard let (name, service) = peer.copy?.service(withLabel: label), service.healthyCounts[subdomain] != nil else {
+            return SiteContent(instances: peer.copy == nil ? .notLoaded : .missing)
+        }
+        return SiteContent(
+            instances: .remote(site: site, service: name, service, subdomain: subdomain), scope: ChangeScope(label))
+    }
+
+    private func target(_ path: [String], _ sites: PeerSites) -> SiteContent? {
+        guard let site = path.first else { return SiteContent(instances: .below) }
+        guard let peer = sites.peers[site], path.count <= 3 else { return nil }
+        guard path.count > 1 else { return SiteContent(instances: .below) }
+        guard let (name, service) = peer.copy?.service(withLabel: path[1]) else {
+            return SiteContent(instances: peer.copy == nil ? .notLoaded : .missing)
+        }
+        guard path.count > 2 else { return SiteContent(instances: .below) }
+        guard let entry = service.instances[path[2]]?.entry, entry.isAnswered else {
+            return SiteContent(instances: .missing)
+        }
+        return SiteContent(
+            instances: .target(site: site, service: name, label: path[2], entry), scope: ChangeScope(path[1]))
+    }
+
+    private func failover(
+        at name: [UInt8], _ labels: [String], beside local: NameLocation, _ sites: PeerSites
+    ) -> SiteContent? {
+        guard let label = labels.first, !local.overridesTags(for: Self.addressTypes) else { return nil }
+        let subdomain: String = labels.dropFirst().joined(separator: ".")
+        let exactName = Reservation(.service, TreeName.join([Array(label.utf8)], under: domains.defaultDomain))
+        let policy: (service: String, order: [String])? = view.inspect { state in
+            guard let service = state.siteFailovers.service(withLabel: label),
+                service == label || !state.tree.reserved.contains(exactName),
+                !state.hasHealthyInstance(of: service, at: local.node, isInSubdomain: !subdomain.isEmpty)
+            else { return nil }
+            return (service, state.siteFailovers.values[service] ?? [])
+        }
+        guard let (service, order) = policy else { return nil }
+        let failover = SiteFailover(of: service, subdomain: subdomain, order: order, sites)
+        if let (site, found) = failover.chosen {
+            // A local service can take over a derived label.
+            return SiteContent(
+                instances: .remote(site: site, service: service, found, subdomain: subdomain),
+                scope: service == label ? ChangeScope(label) : nil, failover: failover)
+        }
+        // Search paths and wildcards produce other names with this first label, such as `web.example.com.DOMAIN`.
+        if local.isEmpty, labels.count > 2 || coveringWildcard(name) != nil { return nil }
+        let isUnknown: Bool = local.isEmpty && failover.skipped.contains { $0.reason == .notLoaded }
+        return SiteContent(instances: isUnknown ? .notLoaded : .missing, failover: failover)
+    }
+}

@@ -1,0 +1,88 @@
+package import RegistryStore
+
+/// Chooses the site for a name that has no healthy local instance. DNS, explanations and the status all use it.
+struct SiteFailover {
+    /// Why a site was passed over. The raw value follows its name in a sentence.
+    enum Reason: String {
+        case notFollowed = "is not a --peer-site of this node"
+        case notLoaded = "has not been copied yet"
+        case expired = "has been out of contact for longer than --peer-site-max-stale"
+        case noInstance = "exports no healthy instance for this name"
+    }
+
+    private(set) var skipped: [(site: String, reason: Reason)] = []
+    private(set) var chosen: (site: String, service: SiteCopy.Service)?
+
+    /// - Parameter order: The policy's sites. The node's own is ignored, so that all sites can have the same policy.
+    init(of service: String, subdomain: String, order: [String], _ sites: PeerSites) {
+        let peers: [String: PeerSites.Peer] = sites.peers
+        for site in order where site != sites.local && chosen == nil {
+            if peers[site]?.isExpired != false {
+                skipped.append((site, peers[site] == nil ? .notFollowed : .expired))
+            } else if let found = peers[site]?.copy?.services.values[service], found.healthyCounts[subdomain] != nil {
+                chosen = (site, found)
+            } else {
+                skipped.append((site, peers[site]?.copy == nil ? .notLoaded : .noInstance))
+            }
+        }
+    }
+}
+
+extension ViewState {
+    /// Whether a name of a service returns a local instance other than through fail-open.
+    mutating func hasHealthyInstance(of service: String, at node: NameNode?, isInSubdomain: Bool) -> Bool {
+        let filter = ViewTree.MemberFilter(omitsTags: !isInSubdomain)
+        guard let node, let scope = tree.scope(of: node, filter: filter), tree.memberCount(in: scope) > 0 else {
+            return false
+        }
+        let key = ServiceKey(tenant: Domains.defaultTenant, name: service)
+        guard failing.isOpen(key) else { return true }
+        guard failOpenState(of: key)?.healthy != 0 else { return false }
+        guard isInSubdomain, let part = tree.members(below: node) else { return true }
+        return !part.isWhole || part.elements.contains(where: \.entry.isAnswered)
+    }
+
+    /// Returns whether any response may change.
+    mutating func updateSiteFailover(of service: ServiceKey, to order: [String]) -> Bool {
+        guard service.tenant == Domains.defaultTenant else { return false }
+        if siteFailovers.values[service.name] ?? [] != order { tree.changedPolicies.insert(service) }
+        siteFailovers.update(service.name) { $0 = order.isEmpty ? nil : order }
+        sites?.policyDidChange(of: service.name, hasFailover: !order.isEmpty)
+        return sites != nil
+    }
+
+    /// While a service fails open, a change of health leaves its responses cached, but it decides whether another site
+    /// is used. Returns whether any response may change.
+    mutating func invalidateSiteChoice(after change: Change) -> Bool {
+        guard sites != nil, let entry = change.current, change.previous?.isAnswered != entry.isAnswered,
+            let service = names.service(of: entry), tree.policies[service]?.failOpenPercent != nil
+        else { return false }
+        return invalidateService(of: entry)
+    }
+}
+
+extension DNSView {
+    /// The sites in the policy of each service that has site failover.
+    package var siteFailovers: [String: [String]] { read { $0.siteFailovers.values } }
+
+    /// Returns the site that `SERVICE.DOMAIN` resolves to, if the service has failed over.
+    package func failoverSite(of service: String) -> String? {
+        let service: String = service.lowercased()
+        let name: [UInt8] = TreeName.join([KeyLayout.dnsLabel(service)], under: domains.defaultDomain)
+        guard let sites, let order = read({ $0.siteFailovers.values[service] }),
+            !inspect({ $0.hasHealthyInstance(of: service, at: names.node(of: name), isInSubdomain: false) })
+        else { return nil }
+        return SiteFailover(of: service, subdomain: "", order: order, sites).chosen?.site
+    }
+
+    /// Returns the `failoverSite` of each service that has one.
+    package func failedOverServices() -> [String: String] {
+        siteFailovers.keys.reduce(into: [:]) { $0[$1] = failoverSite(of: $1) }
+    }
+}
+
+extension ServedNames {
+    package func failoverSite(of service: String, in namespace: Namespace) -> String? {
+        namespace == .default ? view.failoverSite(of: service) : nil
+    }
+}

@@ -1,0 +1,101 @@
+"""`regdns policy --site-failover`."""
+
+from changes.support import output, page, run
+from linked import SiteTest, add, ask, peer, policy, report, until
+
+NAMES = "web web.v1 _web._tcp a._zone.web www web.service.consul. v1.web.service.consul."
+
+
+class Failover(SiteTest):
+    def check_every_name(self, records="", **options):
+        east, west = self.east_and_west("--consul-domain", "consul", *self.zone(f"www CNAME web\n{records}"))
+        local = add(east, "10.1.0.1", tags=["v1"], locality="eu/a")
+        policy(east, "west", **options)
+        for state, expected in [("passing", "10.1.0.1"), ("critical", "10.2.0.1")] * 2:
+            report(east, local, state)
+            for kind in ("A", "SRV"):
+                self.expect(east, NAMES, expected, kind)
+        self.assertEqual(ask(east, "web").answer[0].ttl, 5)
+        add(west, "10.2.0.2", instance_id="w", tags=["v1"])
+        until(east, "web", "10.2.0.2")
+        self.expect(east, NAMES, "10.2.0.2")
+        return east, west
+
+    def test_every_name_fails_over_and_back(self):
+        east, _ = self.check_every_name()
+        self.expect(east, "web.service.east.consul. east._site.web", "NXDOMAIN")
+        east.table("policy", "web", "--site-failover", "off")
+        self.expect(east, NAMES, "NXDOMAIN")
+
+    def test_a_name_with_other_records(self):
+        east, _ = self.check_every_name("web TXT owner")
+        policy(east)
+        self.expect(east, "web", "NOERROR")
+        policy(east, "west")
+        self.expect(east, "web", "10.2.0.2")
+
+    def test_a_healthy_remote_instance_beats_fail_open(self):
+        east, west = self.check_every_name(fail_open=100)
+        for sites, expected in (((), "10.1.0.1"), (("west",), "10.2.0.2")):
+            policy(east, *sites, fail_open=100)
+            self.expect(east, NAMES, expected)
+        for state, expected in (("critical", "10.1.0.1"), ("passing", "10.2.0.2")):
+            report(west, "w", state)
+            until(east, "web", expected)
+            self.expect(east, NAMES, expected)
+        other = add(east, "10.1.0.2")
+        self.expect(east, "web", "10.1.0.1 10.1.0.2")
+        self.expect(east, "web.v1", "10.2.0.2")
+        report(east, other, "critical")
+        self.expect(east, "web", "10.2.0.2")
+
+    def test_sites_are_tried_in_order(self):
+        south = self.site("south")
+        add(south, "10.3.0.1", tags=["v3"])
+        east, west = self.east_and_west("--peer-site", f"south=http://{south.http}")
+        east.table("policy", "web", "--site-failover", "east,north,west,south")
+        until(east, "web.v3", "10.3.0.1")
+        self.expect(east, "web", "10.2.0.1")
+        report(west, "w", "critical")
+        until(east, "web", "10.3.0.1")
+        explanation = east.table("lookup", "web.skydns.local", "--explain")
+        for text in ("north is not a --peer-site", "west exports no healthy instance", "copy of the site south"):
+            self.assertIn(text, explanation)
+        self.assertEqual([peer(east, site)["failed_over"] for site in ("west", "south")], [[], ["web"]])
+        self.assertEqual(east.metric('regdns_site_failed_over{service="web",peer="south"}'), 1)
+        self.assertIn("the site north, which is not a --peer-site", str(output(east, "status")["warnings"]))
+        self.assertRegex(page(east, "/ui/cluster"), r"south connected \d+ s 1 web")
+        self.assertIn("DNS returns the instances of the site south", page(east, "/ui/service?name=web"))
+
+    def test_the_other_options_select_among_remote_instances(self):
+        east, west = self.east_and_west()
+        add(west, "10.2.0.2", priority=20)
+        policy(east, "west")
+        until(east, "web", "10.2.0.1 10.2.0.2")
+        policy(east, "west", failover=True)
+        self.expect(east, "web west._site.web", "10.2.0.1")
+
+    def test_names_that_collide(self):
+        east, west = self.east_and_west(*self.zone("*.apps A 10.9.9.9\ndb A 10.9.9.8"))
+        add(east, "10.1.0.1", "proxy", tags=["web"])
+        self.expect(east, "web", "10.1.0.1")
+        for service in ("web", "db", "My_App"):
+            add(west, "10.2.0.1", service)
+            policy(east, "west", service=service)
+        until(east, "my-app", "10.2.0.1")
+        self.expect(east, "web my_app", "10.2.0.1")
+        self.expect(east, "web.apps", "10.9.9.9")
+        self.expect(east, "db", "10.9.9.8")
+        report(east, add(east, "10.1.0.2", "my-app"), "critical")
+        self.expect(east, "my-app", "NXDOMAIN")
+
+    def test_the_option_survives_a_restart_and_a_restore(self):
+        east, _ = self.east_and_west("--data-dir", self.directory())
+        east.table("policy", "web", "--site-failover", "west", "--weighted")
+        backup = self.directory() / "backup"
+        self.assertEqual(run(east, "backup", backup).returncode, 0)
+        east.kill()
+        until(east.start(), "web", "10.2.0.1")
+        other = self.server()
+        self.assertEqual(run(other, "restore", backup).returncode, 0)
+        self.assertEqual(output(other, "policy"), [{"service": "web", "site_failover": ["west"], "weighted": True}])
