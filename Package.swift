@@ -297,7 +297,8 @@ let features: [Target] = [
         "Features/Sites",
         [
             "APISupport", "Basics", "DNSServer", "FeatureAPI", "HTTPClient", "HTTPServer", "JSON", "Metrics",
-            "RegistryStore", "ServerRuntime", "Settings", "Logging", "NIOCore", "NIOHTTP1", "ServiceLifecycle",
+            "RegistryService", "RegistryStore", "ServerRuntime", "Settings", "Logging", "NIOCore", "NIOHTTP1",
+            "ServiceLifecycle",
         ]),
     module(
         "Features/Telemetry",

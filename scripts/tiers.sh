@@ -20,10 +20,10 @@ integrations=integrations/test_clients,test_long_keys,test_prometheus,test_repea
 backup=backup/test_restore,test_full_servers
 changes=changes/test_set,test_down,test_restore,test_history,test_history_nodes,test_undo
 locality=locality/test_dns,test_apis,test_drill,test_min_local
-sites=sites/test_names,test_failover,test_links,test_access,test_drill
+sites=sites/test_names,test_links,test_access,test_drill,test_isolation
 
 # The conformance suites of each tier, in two lanes of about the same duration. `make test-long` runs the others.
-quick_lanes=('released xdp archive' 'skydns amalgam8 compliance')
+quick_lanes=('released xdp archive sites/test_failover' 'skydns amalgam8 compliance')
 more_lanes=(
     "malformed manual $health monitoring kubernetes amalgam8-clients $authoritative outages $locality"
     "openapi redis eureka consul resolver crash docker credentials $integrations $backup membership $changes $sites"

@@ -37,6 +37,8 @@ package protocol Cluster: Sendable {
     /// Nil once this node has received the cluster's registry, and otherwise the reason why it has not.
     var notReady: String? { get }
     var hasLeft: Bool { get }
+    /// Why this node may be missing the writes of most other nodes, or nil if nothing suggests that.
+    var isolationReason: String? { get }
     /// The number that makes this node's revisions and zone serials unique. Final once the cluster feature has started.
     var revisionMarker: UInt8 { get }
 

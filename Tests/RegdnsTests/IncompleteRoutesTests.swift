@@ -117,7 +117,7 @@ struct IncompleteRoutesTests {
         let expected = try await Self().statuses()
         registry.completeness.set(.neverSynced, to: true)
         for (result, usual) in zip(try await statuses(), expected) {
-            let isSnapshot = Self.snapshots.contains { result.path.hasPrefix($0) }
+            let isSnapshot = (Self.snapshots + ["/api/v1/site/exports"]).contains { result.path.hasPrefix($0) }
             #expect(result.status == (isSnapshot ? 503 : usual.status), "\(result.method) \(result.path)")
         }
     }

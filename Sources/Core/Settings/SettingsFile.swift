@@ -84,7 +84,8 @@ package struct SettingsFile: Sendable {
             let components = prefix + [entry.key]
             let name = components.joined(separator: "-")
             let location = "\(path):\(entry.location.line): \(components.joined(separator: "."))"
-            if case .map(let inner) = entry.value.content,
+            // The mapping of a setting that takes NAME=VALUE pairs is its value.
+            if case .map(let inner) = entry.value.content, table.byName[name]?.placeholder.contains("=") != true,
                 table.all.contains(where: { $0.name.hasPrefix(name + "-") })
             {
                 try collect(inner, prefix: components, path: path, table: table, into: &values)
@@ -96,8 +97,9 @@ package struct SettingsFile: Sendable {
             }
             // A key without a value leaves the setting unset.
             if entry.value.isNull { continue }
-            // So does an empty list of networks. Other empty lists must not select a default or turn encryption off.
-            if spec.placeholder.hasPrefix("CIDR"), spec.shownDefault == nil, items(entry.value).isEmpty { continue }
+            // So do some empty lists. Others must not select a default or turn encryption off.
+            let mayBeEmpty: Bool = ["CIDR", "PATTERN", "NAME=URL"].contains { spec.placeholder.hasPrefix($0) }
+            if mayBeEmpty, spec.shownDefault == nil, items(entry.value).isEmpty { continue }
             values[name] = Value(
                 text: try text(of: entry.value, for: spec, location: location), line: entry.location.line)
         }

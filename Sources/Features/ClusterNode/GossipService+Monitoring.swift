@@ -16,6 +16,7 @@ extension GossipService {
         }
         for await event in events {
             logEvent(event)
+            if case .left(let member) = event, PeerTags(member).isRegdns { partition.withLock { $0.recordLeave() } }
             switch event {
             case .joined(let member): absentMembers.withLock { $0.remove(member.name) }
             case .failed(let member), .left(let member):
@@ -63,6 +64,7 @@ extension GossipService {
                 let view = try await node.view()
                 checkRevisionMarkers(view)
                 monitor.take(view)
+                partition.withLock { $0.record(present: peers(view).count + 1, now: clock.monotonicMilliseconds()) }
                 onSample()
                 if isReady { reportSize(view.members.count { !$0.state.isDeadOrLeft }) }
                 try await advertiseTags()
@@ -85,6 +87,14 @@ extension GossipService {
         for name in usage.sharers where !before.sharers.contains(name) {
             logger.warning("another node uses this node's etcd revision marker", metadata: ["member": "\(name)"])
         }
+    }
+
+    package var isolationReason: String? {
+        if hasLeft { return "this node has left its cluster" }
+        guard [nil, .peersNotPersisted].contains(monitor.isolation) else {
+            return "this node has seen no other member since it started"
+        }
+        return partition.withLock { $0.problem }
     }
 
     private func reportSize(_ present: Int) {

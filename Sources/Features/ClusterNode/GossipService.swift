@@ -62,6 +62,7 @@ package final class GossipService: Service {
     let localTags: LocalTags
     package let monitor: ClusterMonitor
     let absentMembers = Mutex(AbsentMembers())
+    let partition = Mutex(PartitionMonitor())
     package let membership = MembershipState()
     /// The status of the other nodes, for health checks.
     package let nodeMembership: NodeMembership

@@ -11,6 +11,8 @@ enum ExportMessage: Equatable, Sendable {
     case commit
 
     static let path: String = "/api/v1/site/exports"
+    /// The query parameter with which a follower accepts a node that is cut off from its cluster or its store.
+    static let allowIsolated: String = "allow_isolated"
     /// The longest time between two commits.
     static let commitInterval: Duration = .seconds(1)
     static let maxBytes: Int = 1 << 20
@@ -63,6 +65,8 @@ struct LinkError: Error, Equatable {
     let why: String
     /// Whether the exports do not fit in memory, so that the site's other nodes would fail too.
     var isOverLimit: Bool = false
+    /// Whether the node responded with 503, as an isolated one does.
+    var isUnavailable: Bool = false
 
     init(_ why: String) { self.why = why }
 }

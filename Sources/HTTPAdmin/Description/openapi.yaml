@@ -345,6 +345,8 @@ paths:
       description: >-
         Nodes with --peer-site use this route. It needs a site peer token, or an unscoped one of the default namespace.
         A node without --site responds with 409, and one that may lack data with 503.
+      parameters:
+        - {name: allow_isolated, in: query, description: 'Whether to respond even if this node is cut off from its cluster or its store', schema: {type: string, enum: ['true', 'false']}}
       responses:
         <<: *tenant
         '200':
@@ -1801,7 +1803,7 @@ components:
       required: [site, state, instances, failed_over]
       properties:
         site: {type: string}
-        state: {enum: [connecting, connected, stale, expired]}
+        state: {enum: [connecting, connected, degraded, stale, expired]}
         url: {type: string, description: 'The node that is being followed'}
         lag_ms: {type: integer, description: 'Time since the site last confirmed the copy; absent without a copy'}
         instances: {type: integer}

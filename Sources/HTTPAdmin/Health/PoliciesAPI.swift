@@ -44,7 +44,8 @@ package struct PoliciesAPI: Sendable {
         try RoutingPolicy.check(service: service)
         guard policy.failoverSites.isEmpty || invocation.namespace == .default else {
             throw APIError(
-                .forbidden, Self.failed.message, detail: "site_failover: only the default namespace can use other sites"
+                .badRequest, Self.failed.message,
+                detail: "site_failover: only the default namespace can use other sites"
             )
         }
         try await fetchMissingParts(invocation, failing: Self.failed.message)

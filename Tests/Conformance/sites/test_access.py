@@ -24,7 +24,7 @@ class Access(SiteTest):
         self.assertEqual(west.request("GET", EXPORTS, None, headers("team"))[0], 403)
         self.assertEqual(west.request("GET", EXPORTS)[0], 401)
         body = {"site_failover": ["east"]}
-        self.assertEqual(west.request("PUT", "/api/v1/policies/web", body, headers("team"))[0], 403)
+        self.assertEqual(west.request("PUT", "/api/v1/policies/web", body, headers("team"))[0], 400)
         west.http = west.etcd
         self.assertEqual(west.request("GET", "/v2/keys/", None, headers("default"))[0], 200)
         self.assertEqual(west.request("GET", "/v2/keys/", None, site)[0], 401)
@@ -33,7 +33,9 @@ class Access(SiteTest):
         west, headers = self.tenants("--site", "west")
         file = self.directory() / "token"
         file.write_text(bare(headers("default", "--site-peer", "--subject", "east")))
-        east = self.site("east", "--peer-site-token-file", f"west={file}", west=[west])
+        config = self.directory() / "regdns.yaml"
+        config.write_text(f"peer-site:\n  west: [http://{west.http}]\npeer-site-token-file:\n  west: {file}\n")
+        east = self.site("east", "--config", config)
         wait_for(lambda: peer(east)["state"] == "connected", "east connects")
         revoked = run(west, "revoke", "--subject", "east", "--namespace", "default")
         self.assertEqual(revoked.returncode, 0, revoked.stderr)

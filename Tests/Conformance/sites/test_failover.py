@@ -69,9 +69,10 @@ class Failover(SiteTest):
 
     def test_the_other_options_select_among_remote_instances(self):
         east, west = self.east_and_west()
-        add(west, "10.2.0.2", priority=20)
+        add(west, "10.2.0.2", priority=20, locality="us/b")
         policy(east, "west")
         until(east, "web", "10.2.0.1 10.2.0.2")
+        self.expect(east, "b._zone.web", "10.2.0.2")
         policy(east, "west", failover=True)
         self.expect(east, "web west._site.web", "10.2.0.1")
 

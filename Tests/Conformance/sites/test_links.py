@@ -141,6 +141,9 @@ class Links(SiteTest):
         west.reload()
         until(east, "west._site.db", "10.2.0.2")
         self.expect(east, "west._site.web", "NXDOMAIN")
+        file.write_text("export: []")
+        west.reload()
+        until(east, "west._site.db", "NXDOMAIN")
 
     def test_a_ring_has_no_duplicates(self):
         names = ["east", "west", "south"]

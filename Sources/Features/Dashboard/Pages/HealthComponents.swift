@@ -11,7 +11,7 @@ enum Tone: String, Sendable {
         self =
             switch status.uppercased() {
             case "UP", "PASSING", "ALIVE", "CONNECTED", "HEALTHY": .good
-            case "STARTING", "WARNING", "SUSPECT", "CONNECTING", "STALE": .fair
+            case "STARTING", "WARNING", "SUSPECT", "CONNECTING", "STALE", "DEGRADED": .fair
             case "OUT_OF_SERVICE", "LEFT", "UNKNOWN": .idle
             case "MAINTENANCE": .maintenance
             default: .bad

@@ -21,12 +21,18 @@ final class ExportAPI: ServerPart {
     private let patterns: Mutex<[String]>
     private let registry: Registry
     private let view: DNSView
+    /// Returns why other nodes of this site may have newer data.
+    private let isolationReason: @Sendable () -> String?
     /// Separate from those of the event streams, so that local clients cannot lock other sites out.
     private let streams = HTTPCounters()
     private let openStreams = Atomic<Int>(0)
     private let sentBytes = Atomic<Int>(0)
 
-    init(site: String?, patterns: [String], registry: Registry, view: DNSView) {
+    init(
+        site: String?, patterns: [String], registry: Registry, view: DNSView,
+        isolationReason: @escaping @Sendable () -> String? = { nil }
+    ) {
+        self.isolationReason = isolationReason
         self.site = site
         self.patterns = Mutex(patterns)
         self.registry = registry
@@ -35,24 +41,38 @@ final class ExportAPI: ServerPart {
 
     func addRoutes(to routes: inout RouteTable<Operation>) {
         let operation = Operation("FollowSite", access: .tenant) { [self] invocation async throws(APIError) in
-            try open(for: invocation.namespace)
+            try open(for: invocation.namespace, allowsIsolated: Self.allowsIsolated(invocation.call))
         }
         routes.add(.get, ExportMessage.path, operation.with(scopedTokens: .sitePeers))
     }
 
-    private func open(for namespace: Namespace) throws(APIError) -> HTTPResponse {
+    private static func allowsIsolated(_ call: HTTPCall) throws(APIError) -> Bool {
+        let name: String = ExportMessage.allowIsolated
+        let text: String = call.query.flatMap(URLText.queryItems)?.first { $0.name == name }?.value ?? "false"
+        guard let value = Bool(text) else {
+            throw APIError(.badRequest, failure, detail: "\(name): \"\(text.prefix(64))\", expected true or false")
+        }
+        return value
+    }
+
+    private func open(for namespace: Namespace, allowsIsolated: Bool) throws(APIError) -> HTTPResponse {
         guard namespace == .default else {
             throw APIError(.forbidden, Self.failure, detail: "use a token from 'regdns token --site-peer'")
         }
         guard let site else { throw APIError(.conflict, Self.failure, detail: "this node runs without --site") }
-        try checkCompleteness()
+        try checkState(allowsIsolated: allowsIsolated)
         let slot = try StreamSlot(streams, limit: Self.maxStreams)
         return HTTPResponse(
             status: .ok, headers: [.contentType: "application/x-ndjson", .cacheControl: "no-store"],
             body: .stream { [self] send in
                 openStreams.add(1, ordering: .relaxed)
                 defer { openStreams.subtract(1, ordering: .relaxed) }
-                while !Task.isCancelled { try await export(site, through: send) }
+                while !Task.isCancelled {
+                    try await export(site) { chunk in
+                        try self.checkState(allowsIsolated: allowsIsolated)
+                        try await send(chunk)
+                    }
+                }
                 withExtendedLifetime(slot) {}
             })
     }
@@ -87,16 +107,18 @@ final class ExportAPI: ServerPart {
             message.write(into: &json)
             if json.count >= Self.chunkBytes { try await flush() }
         }
-        try checkCompleteness()
         ExportMessage.commit.write(into: &json)
         try await flush()
     }
 
     /// A follower replaces its copy with what it receives, so any gap must send it to another node.
-    private func checkCompleteness() throws(APIError) {
+    private func checkState(allowsIsolated: Bool) throws(APIError) {
         if let gap = Completeness.Gap.allCases.first(where: registry.completeness.has) { throw APIError(gap) }
         guard view.isFilled, view.isRegistryCurrent(now: view.clock.monotonicMilliseconds()) else {
             throw APIError(.loading)
+        }
+        if !allowsIsolated, let reason = isolationReason() {
+            throw APIError(.serviceUnavailable, Self.failure, detail: reason)
         }
     }
 

@@ -26,9 +26,9 @@ struct PeerLink: Sendable {
     var url: String { server.originText }
 
     /// Passes on the messages until the stream ends, and returns the reason.
-    func read(_ receive: (ExportMessage) throws -> Void) async -> LinkError {
+    func read(allowsIsolated: Bool, _ receive: (ExportMessage) throws -> Void) async -> LinkError {
         do {
-            return try await agent.stream(request()) { head, body in
+            return try await agent.stream(request(allowsIsolated: allowsIsolated)) { head, body in
                 guard head.status == .ok else { return Self.error(head.status.code, body: try await body.next()) }
                 try await body.forEachLine(max: ExportMessage.maxBytes) { line in
                     if let message = try ExportMessage(line: line) { try receive(message) }
@@ -44,10 +44,21 @@ struct PeerLink: Sendable {
         }
     }
 
+    /// Whether the node belongs to a site, and is neither incomplete nor isolated.
+    func isHealthy(in site: String) async -> Bool {
+        var first: ExportMessage?
+        _ = await read(allowsIsolated: false) { message in
+            first = message
+            throw CancellationError()
+        }
+        return first == .snapshot(site: site)
+    }
+
     /// Reads the token again, so that it can be replaced without a restart.
-    private func request() throws(UserError) -> HTTPRequest {
+    private func request(allowsIsolated: Bool) throws(UserError) -> HTTPRequest {
+        let query: String = allowsIsolated ? "?\(ExportMessage.allowIsolated)=true" : ""
         var request = HTTPRequest(
-            .GET, server.prefix + ExportMessage.path, headers: ["User-Agent": "regdns/\(BuildInfo.version)"])
+            .GET, server.prefix + ExportMessage.path + query, headers: ["User-Agent": "regdns/\(BuildInfo.version)"])
         request.timeouts = HTTPTimeouts(connection: Self.timeout, head: Self.timeout, read: Self.timeout)
         let bearer: String? = try (token?.readToken()).map { "Bearer \($0)" }
         if let value = bearer ?? server.authorization { request.credentials = ["Authorization": value] }
@@ -62,6 +73,8 @@ struct PeerLink: Sendable {
             default: body.flatMap { try? JSONValue.parse(Array($0.readableBytesView)) }?.text("detail") ?? ""
             }
         let suffix: String = detail.isEmpty ? "" : ": " + PlainText.oneLine(String(detail.prefix(300)))
-        return LinkError("responded with status \(status)\(suffix)")
+        var error = LinkError("responded with status \(status)\(suffix)")
+        error.isUnavailable = status == 503
+        return error
     }
 }

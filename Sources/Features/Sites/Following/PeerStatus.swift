@@ -6,6 +6,8 @@ struct PeerStatus: Sendable {
         /// There is no copy yet.
         case connecting
         case connected
+        /// The only nodes that respond are cut off from their cluster or their store, and one of them is followed.
+        case degraded
         /// The copy receives no changes.
         case stale
         /// The copy is too old to be a failover target.
@@ -17,14 +19,18 @@ struct PeerStatus: Sendable {
     var contactAt: Int64
     /// The node that is being followed.
     var url: String?
+    var isIsolated: Bool = false
     var isExpired: Bool = false
-    /// Why each URL has failed since the last commit, by its position.
+    /// Why each URL has failed since a healthy node was followed, by its position.
     var problems: [Int: String] = [:]
     var instances: Int = 0
     var bytes: Int = 0
     var connections: Int = 0
 
-    var state: State { connections == 0 ? .connecting : isExpired ? .expired : url == nil ? .stale : .connected }
+    var state: State {
+        guard url == nil else { return isIsolated ? .degraded : .connected }
+        return connections == 0 ? .connecting : isExpired ? .expired : .stale
+    }
 
     var problem: String? {
         problems.isEmpty ? nil : problems.sorted { $0.key < $1.key }.map(\.value).joined(separator: "; ")

@@ -8,6 +8,7 @@ import Synchronization
 final class SiteFollower: Sendable {
     /// Each attempt transfers as much as fits.
     private static let overLimitDelay: Duration = .seconds(10)
+    private static let probeInterval: Duration = .seconds(1)
 
     private let site: String
     private let links: [PeerLink]
@@ -35,17 +36,45 @@ final class SiteFollower: Sendable {
         var random = SystemRandomNumberGenerator()
         while !Task.isCancelled {
             let start: Int64 = now
-            for (index, link) in links.enumerated() {
-                var builder = CopyBuilder(site: site, maxBytes: maxBytes)
-                let error: LinkError = await link.read { message in
-                    if let commit = try builder.apply(message) { publish(commit, from: link) }
-                }
-                guard !Task.isCancelled else { return }
-                record("\(link.url) \(error.why)", at: index)
-                if error.isOverLimit { try? await Task.sleep(for: Self.overLimitDelay) }
+            let connections: Int = status.connections
+            var unavailable: [Int] = []
+            for index in links.indices {
+                let error: LinkError = await follow(index, allowsIsolated: false)
+                if error.isUnavailable { unavailable.append(index) }
             }
+            // After a connection, the earlier URLs may work again.
+            if status.connections == connections, !unavailable.isEmpty { await followIsolated(unavailable) }
             try? await Task.sleep(for: .milliseconds(backoff.next(afterUse: now - start, random: &random)))
         }
+    }
+
+    /// An isolated node cannot tell whether it is the last of its site, so it is followed until any node is healthy.
+    private func followIsolated(_ candidates: [Int]) async {
+        await withTaskGroup(of: Void.self) { [self] group in
+            group.addTask { for index in candidates { _ = await self.follow(index, allowsIsolated: true) } }
+            for link in links {
+                group.addTask {
+                    while (try? await Task.sleep(for: Self.probeInterval)) != nil {
+                        if await link.isHealthy(in: self.site) { return }
+                    }
+                }
+            }
+            await group.next()
+            group.cancelAll()
+        }
+    }
+
+    /// Follows one node, and returns why that has ended.
+    private func follow(_ index: Int, allowsIsolated: Bool) async -> LinkError {
+        guard !Task.isCancelled else { return LinkError("was not contacted") }
+        let link: PeerLink = links[index]
+        var builder = CopyBuilder(site: site, maxBytes: maxBytes)
+        let error: LinkError = await link.read(allowsIsolated: allowsIsolated) { message in
+            if let commit = try builder.apply(message) { publish(commit, from: link, isIsolated: allowsIsolated) }
+        }
+        disconnect(index, because: Task.isCancelled ? nil : "\(link.url) \(error.why)")
+        if error.isOverLimit { try? await Task.sleep(for: Self.overLimitDelay) }
+        return error
     }
 
     /// Stops using the site for failover if it has been disconnected for too long.
@@ -60,13 +89,13 @@ final class SiteFollower: Sendable {
         }
     }
 
-    private func publish(_ commit: CopyBuilder.Commit, from link: PeerLink) {
+    private func publish(_ commit: CopyBuilder.Commit, from link: PeerLink, isIsolated: Bool) {
         state.withLock { status in
             status.contactAt = now
             guard commit.services?.isEmpty != true else { return }
             view.update(site: site, services: commit.services) { peer in
                 peer.copy = commit.copy
-                peer.isConnected = true
+                peer.isConnected = !isIsolated
                 peer.isExpired = false
             }
             status.instances = commit.copy.instanceCount
@@ -75,15 +104,16 @@ final class SiteFollower: Sendable {
             status.connections += 1
             status.url = link.url
             status.isExpired = false
-            status.problems = [:]
-            logger.info("following site \(site) through \(link.url)")
+            status.isIsolated = isIsolated
+            if !isIsolated { status.problems = [:] }
+            logger.info("following site \(site) through \(isIsolated ? "the isolated node " : "")\(link.url)")
         }
     }
 
-    private func record(_ problem: String, at index: Int) {
+    private func disconnect(_ index: Int, because problem: String?) {
         state.withLock { status in
             if status.url.take() != nil { view.update(site: site, services: []) { $0.isConnected = false } }
-            guard status.problems.updateValue(problem, forKey: index) != problem else { return }
+            guard let problem, status.problems.updateValue(problem, forKey: index) != problem else { return }
             logger.warning("cannot follow site \(site): \(problem)")
         }
     }

@@ -1,6 +1,8 @@
 import APISupport
 import DNSServer
 package import FeatureAPI
+import RegistryService
+import RegistryStore
 import ServerRuntime
 package import Settings
 
@@ -42,7 +44,10 @@ package struct SitesFeature: Feature {
     package func start(_ server: Server, _ services: SharedServices) {
         let view: DNSView = services.dns.view
         let api = ExportAPI(
-            site: configuration.name, patterns: configuration.exports, registry: server.registry, view: view)
+            site: configuration.name, patterns: configuration.exports, registry: server.registry, view: view
+        ) { [cluster = server.cluster, store = server.externalStore?.store] in
+            store?.status.staleSeconds == nil ? cluster?.isolationReason : "this node is out of sync with its store"
+        }
         api.addRoutes(to: &server.http.routes)
         let peers = PeerSitesPart(configuration, context: server.context, view: view)
         server.http.status.peerSites = { peers.summaries }

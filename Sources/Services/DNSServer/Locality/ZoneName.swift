@@ -26,9 +26,12 @@ extension Resolver {
     func find(_ name: ZoneName, _ lookup: inout Lookup) -> LookupResult? {
         guard domains.haveSameTenant(name.base, lookup.queryName) else { return nil }
         if let remote = siteMembers(at: name.base, &lookup) {
-            guard !remote.isEmpty else { return nil }
+            guard let service = remote.first.flatMap({ view.entryNames.service(ofMemberAt: $0.name) }) else {
+                return nil
+            }
             lookup.isOpenEnded = true
-            let outer: LocalityContext = exchange(&lookup.locality, with: LocalityContext())
+            let outer: LocalityContext = exchange(
+                &lookup.locality, with: LocalityContext(origin: name.zone.map { .named($0) }, namedService: service))
             defer { lookup.locality = outer }
             return .sections(
                 sections(of: name.zone == nil ? [] : remote, owner: lookup.queryName, &lookup), .synthesized)

@@ -8,7 +8,7 @@ package final class PeerSites: Sendable {
         package var copy: SiteCopy?
         /// Whether the site has been out of contact for too long to be a failover target.
         package var isExpired: Bool = false
-        /// Whether the copy is receiving changes.
+        /// Whether the copy is receiving changes from a node that is not isolated.
         package var isConnected: Bool = false
     }
 

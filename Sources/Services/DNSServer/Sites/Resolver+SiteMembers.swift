@@ -100,8 +100,8 @@ extension Resolver {
         }
         switch content.instances {
         case .remote(let site, _, _, _), .target(let site, _, _, _):
-            let state: String = view.sites?.peers[site]?.isConnected == true ? "current" : "stale"
-            notes.note(.name, "The instances come from this node's copy of the site \(site), which is \(state).")
+            let state: String = view.sites?.peers[site]?.isConnected == true ? "is current" : "may be stale"
+            notes.note(.name, "The instances come from this node's copy of the site \(site), which \(state).")
         case .local: notes.note(.name, "The name selects this node's own site.")
         case .notLoaded: notes.noteUnloadedSite()
         case .missing where content.failover == nil:

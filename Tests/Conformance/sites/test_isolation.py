@@ -1,0 +1,61 @@
+"""Exporting nodes that are cut off from their cluster or their store, but still respond."""
+
+from types import SimpleNamespace
+
+from linked import SiteTest, peer, result, until
+from memory.ballast import start_store
+from outages.stores import dropping
+from servers import enter_private_network, wait_for
+
+
+def setUpModule():
+    enter_private_network()
+
+
+def move(node, address):
+    node.register("web", f"{address}:80", instance_id="w", lease="never")
+
+
+class Isolation(SiteTest):
+    def wait_for_state(self, node, state):
+        wait_for(lambda: peer(node)["state"] == state, f"the link is {state}", 60)
+
+    def test_a_node_that_loses_its_cluster_is_left(self):
+        flags = ("--gossip-profile", "local", "--insecure", "--gossip")
+        first = self.site("west", *flags, "10.77.0.1:0", "--node", "n1")
+        flags = ("--join", first.gossip, *flags)
+        others = [self.site("west", *flags, f"10.77.0.{n}:0", "--node", f"n{n}") for n in (2, 3)]
+        move(others[0], "10.2.0.1")
+        wait_for(lambda: "3 alive" in str(first.call("GET", "/healthz")), "it has joined")
+        east = self.site("east", west=[first, *others])
+        until(east, "west._site.web", "10.2.0.1")
+        self.assertEqual(peer(east)["url"], f"http://{first.http}")
+        with dropping("10.77.0.1"):
+            move(others[0], "10.2.0.2")
+            until(east, "west._site.web", "10.2.0.2")
+            self.assertEqual(result(first, "web"), "10.2.0.1")
+
+    def test_the_last_node_of_a_site_is_followed(self):
+        last, other = self.cluster(2, "--site", "west", "--export", "*")
+        east = self.site("east", west=[last, other])
+        other.kill()
+        self.wait_for_state(east, "degraded")
+        self.assertIn("sees only 1 of 2 nodes", peer(east)["problem"])
+        move(last, "10.2.0.1")
+        until(east, "west._site.web", "10.2.0.1")
+        other.start("--node", other.name)
+        self.wait_for_state(east, "connected")
+
+    def test_a_node_that_loses_its_store_is_left(self):
+        for store in ("etcd", "redis"):
+            *flags, url = start_store(self, store)
+            scheme, address = url.split("://")
+            link = self.link(SimpleNamespace(http=address))
+            first = self.site("west", *flags, f"{scheme}://{link.http}", "--node", "n1")
+            second = self.site("west", *flags, url, "--node", "n2")
+            move(second, "10.2.0.1")
+            east = self.site("east", west=[first, second])
+            until(east, "west._site.web", "10.2.0.1")
+            link.is_cut = True
+            move(second, "10.2.0.2")
+            until(east, "west._site.web", "10.2.0.2")
