@@ -194,8 +194,21 @@ def run(check, folder):
     # The service "again" can expire, because "lonely" refuses its writes.
     more = {one for one in seen - EXPECTED if one[0] != "RegdnsDown" and one[1] not in ("lonely", "again", "dead")}
     check("no other alert rings", not more, more)
-    names(check, [row for name in ("well", "lonely", "empty") for row in series(trouble.targets[name])])
+    known = [row for name in ("well", "lonely", "empty") for row in series(trouble.targets[name])]
+    names(check, known + site_series())
     dashboard(check, prometheus, trouble)
+
+
+def site_series():
+    """Returns the metrics of a node that cannot reach the site west, and whose service web has failed over to south."""
+    south = Trouble.server("south", "--site", "south", "--export", "web")
+    Trouble.register(south, "web", 300)
+    peers = f"south=http://{south.http},west=http://{ports(1)[0]}"
+    east = Trouble.server("east", "--site", "east", "--peer-site", peers)
+    subprocess.run(["curl", "--silent", "--request", "PUT", "--json", '{"site_failover":["south"]}',
+                    f"http://{east.http}/api/v1/policies/web"], stdout=subprocess.DEVNULL, check=True, timeout=60)
+    until(lambda: any(name == "regdns_site_failed_over" for name, _, _ in series(east.metrics)), 60)
+    return series(east.metrics)
 
 
 def names(check, known):
