@@ -46,6 +46,14 @@ class Isolation(SiteTest):
         other.start("--node", other.name)
         self.wait_for_state(east, "connected")
 
+    def test_a_node_that_has_restarted_without_seeds_or_data_is_passed_over(self):
+        others = self.cluster(2, "--site", "west", "--export", "*")
+        move(others[0], "10.2.0.1")
+        empty = self.site("west", "--gossip", "127.0.0.1:0")
+        east = self.site("east", west=[empty, *others])
+        self.wait_for_state(east, "connected")
+        self.expect(east, "west._site.web", "10.2.0.1")
+
     def test_a_node_that_loses_its_store_is_left(self):
         for store in ("etcd", "redis"):
             *flags, url = start_store(self, store)
