@@ -58,6 +58,7 @@ package final class Server {
     /// Returns a mirror of all keys of the external etcd cluster, if clients may see them.
     package var externalKeys: @Sendable () async throws(APIError) -> ExternalKeys? = { nil }
     package var backupSections: [StoredAPI: any BackupSection] = [:]
+    package var makeExportDetails: @Sendable () -> (any ExportDetails)? = { nil }
 
     private var parts: [(stage: PartStage, part: any ServerPart)] = []
     private var values: [ObjectIdentifier: Any] = [:]

@@ -90,11 +90,11 @@ enum Features {
         #if Discovery
             list += [SourceFeature<ConsulDiscovery>.self, SourceFeature<SSDPDiscovery>.self]
         #endif
-        #if Sites
-            list += [SitesFeature.self]
-        #endif
         #if Consul
             list += [ConsulFeature.self]
+        #endif
+        #if Sites
+            list += [SitesFeature.self]
         #endif
         #if Eureka
             list += [EurekaFeature.self]

@@ -216,8 +216,19 @@ groups:
           summary: regdns on {{ $labels.instance }} is disconnected from the site {{ $labels.peer }}
           description: >-
             The node's copy of that site is stale, and after `--peer-site-max-stale` no service fails over to it.
-            `regdns status` shows the error, such as an expired token or a copy that does not fit in memory.
+            `regdns status` shows the error, such as an expired token.
           runbook: docs/reference/alerts.md#regdnspeersitelost
+
+      - alert: RegdnsSiteCopyFull
+        expr: regdns_site_copy_omitted_services > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: regdns on {{ $labels.instance }} lacks services of the site {{ $labels.peer }}
+          description: >-
+            They do not fit in the node's memory, so they cannot fail over to that site. Raise `--memory-limit` here,
+            or narrow `--export` there.
+          runbook: docs/reference/alerts.md#regdnssitecopyfull
 
       - alert: RegdnsServiceFailedOver
         expr: max by (job, service, peer) (regdns_site_failed_over) > 0

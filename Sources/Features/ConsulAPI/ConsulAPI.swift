@@ -1,4 +1,5 @@
 package import APISupport
+import DNSServer
 import HTTPServer
 package import HealthChecks
 package import RegistryStore
@@ -72,6 +73,9 @@ package struct ConsulAPI: Sendable {
         agent.members.onChange { [weak index] in index?.membersChanged() }
         // Like the members, local results are not in the store, and every read of the catalog depends on them.
         registry.localHealth.observe { [weak index] _ in index?.membersChanged() }
+        agent.environment.sites?.observe { [weak index] site, services in
+            index?.remoteServicesChanged(services, in: site, now: clock.unixMilliseconds())
+        }
         sessions = SessionMonitor(keys: keys, agent: agent, membership: self.membership)
         targetPolicy = running.scheduler.policy
         inventory = AgentInventory(registry: registry, index: index, node: agent.node, clock: clock)
@@ -117,9 +121,21 @@ package struct ConsulAPI: Sendable {
             agent.members.markInUse()
             let request: ConsulRequest
             do throws(APIError) {
-                request = try ConsulRequest(invocation, datacenter: agent.datacenter)
+                request = try ConsulRequest(
+                    invocation, datacenter: agent.datacenter,
+                    peerSites: agent.remoteDatacenters(for: invocation.namespace))
             } catch {
                 return .now(.failure(error))
+            }
+            if let site = request.peerSite, let sites = agent.environment.sites {
+                let remote = RemoteCatalog(site: site, sites: sites, index: index, clock: changes.clock)
+                return .longPoll {
+                    do throws(APIError) {
+                        return .success(try await remote.respond(to: request, at: pattern))
+                    } catch {
+                        return .failure(error)
+                    }
+                }
             }
             if isCached, let response = index.cachedResponse(to: request) { return .now(.success(response)) }
             if let response = fastPath?(request) { return .now(.success(response)) }

@@ -16,6 +16,8 @@ struct ConsulRequest: Sendable {
     let hasUncleanKey: Bool
     /// The distance of each node by lowercase name; nil unless the client sent `?near=`.
     var distances: [String: Int64]?
+    /// The peer site that `?dc=` names.
+    private(set) var peerSite: String?
 
     struct Wait: Sendable {
         let index: Int64
@@ -23,7 +25,7 @@ struct ConsulRequest: Sendable {
     }
 
     /// - Parameter datacenter: This server's datacenter.
-    init(_ invocation: Invocation, datacenter: String) throws(APIError) {
+    init(_ invocation: Invocation, datacenter: String, peerSites: [String] = []) throws(APIError) {
         self.invocation = invocation
         guard let items = URLText.queryItems(invocation.call.query ?? "") else {
             throw APIError(.badRequest, "Malformed query", detail: URLText.invalidEncodingDetail)
@@ -40,7 +42,7 @@ struct ConsulRequest: Sendable {
         waitTime = endpoint.hasWait ? try options.waitTime() : .zero
         wait = endpoint.hasWait ? try options.index().map { [waitTime] in Wait(index: $0, time: waitTime) } : nil
         isCached = endpoint.hasCache && options.has("cached")
-        if endpoint.hasDatacenter { try Self.check(datacenter: value("dc"), is: datacenter) }
+        if endpoint.hasDatacenter { peerSite = try Self.peerSite(value("dc"), local: datacenter, peers: peerSites) }
     }
 
     var namespace: Namespace { invocation.namespace }
@@ -65,6 +67,7 @@ struct ConsulRequest: Sendable {
 
     private func key(ignoring ignored: String?) -> ResponseKey {
         var parts: [String] = [String(invocation.call.path)]
+        if let peerSite { parts += ["dc", peerSite] }
         for item in items where item.name != ignored && !Self.optionsWithoutContent.contains(item.name) {
             parts += [item.name, item.value]
         }
@@ -72,11 +75,14 @@ struct ConsulRequest: Sendable {
         return ResponseKey(parts, of: invocation.call, in: namespace, mayCompress: !has("pretty") && !has("near"))
     }
 
-    static func check(datacenter: String?, is expected: String) throws(APIError) {
-        guard let datacenter, !datacenter.isEmpty, datacenter != expected, datacenter != expected.lowercased() else {
-            return
-        }
-        throw APIError(.internalServerError, "No path to datacenter", detail: "the only datacenter is \"\(expected)\"")
+    /// Returns nil if a datacenter name means the local one, and throws if it is unknown.
+    static func peerSite(_ name: String?, local: String, peers: [String]) throws(APIError) -> String? {
+        guard let name, !name.isEmpty, name != local, name != local.lowercased() else { return nil }
+        if peers.contains(name) { return name }
+        let known: String = ([local] + peers).map { "\"\($0)\"" }.joined(separator: ", ")
+        throw APIError(
+            .internalServerError, "No path to datacenter",
+            detail: (peers.isEmpty ? "the only datacenter is " : "the datacenters are ") + known)
     }
 
     // MARK: Query

@@ -2,7 +2,7 @@ import DNSServer
 import JSON
 import RegistryStore
 
-/// What other sites learn about an instance. It has no lease, check or check output, so those cause no traffic.
+/// What other sites learn about an instance. It has no lease or check output, so those cause no traffic.
 struct ExportedInstance: Equatable, Sendable {
     struct Key: Hashable, Sendable {
         let service: String
@@ -21,13 +21,32 @@ struct ExportedInstance: Equatable, Sendable {
     let locality: Locality?
     /// See `SiteCopy`.
     let subdomains: [String]
+    let tags: [String]
+    let text: String
+    let isMail: Bool
+    /// Whether the service's policy returns only the best priority.
+    var hasFailover: Bool = false
+    /// See `ExportDetails`.
+    var details: [UInt8]?
 
-    var registration: Registration {
+    /// Returns the form for a copy. That is `known` if nothing has changed, so that two copies share its memory.
+    ///
+    /// - Parameter now: Unix milliseconds.
+    func copied(replacing known: SiteCopy.Instance?, now: Int64) -> SiteCopy.Instance {
+        let entry = Entry(
+            detached: registration, value: details, created: known?.entry.createRevision ?? now,
+            modified: max(now, (known?.entry.modRevision ?? 0) + 1))
+        let new = SiteCopy.Instance(entry: entry, subdomains: subdomains, hasFailover: hasFailover)
+        return known.flatMap { $0.hasSameContent(as: new) ? $0 : nil } ?? new
+    }
+
+    private var registration: Registration {
         let attributes = InstanceAttributes(
-            service: key.service, id: key.id, status: isHealthy ? "UP" : "DOWN", endpointType: endpointType,
+            service: key.service, id: key.id, tags: tags, status: isHealthy ? "UP" : "DOWN", endpointType: endpointType,
             endpoint: "")
         var registration = Registration(
-            host: host, port: port, ttl: ttl, instance: attributes.replacing(locality: locality))
+            host: host, port: port, text: text, mail: isMail, ttl: min(ttl == 0 ? .max : ttl, PeerSites.maxTTL),
+            instance: attributes.replacing(locality: locality))
         registration.srvPriority = priority
         registration.srvWeight = weight
         return registration
@@ -44,6 +63,13 @@ struct ExportedInstance: Equatable, Sendable {
         if ttl > 0 { json.member("ttl", Int64(ttl)) }
         if let locality { json.member("locality", locality.description) }
         json.member("subdomains", subdomains)
+        if !tags.isEmpty { json.member("tags", tags) }
+        if !text.isEmpty { json.member("text", text) }
+        if isMail { json.member("mail", json: .bool(true)) }
+        if hasFailover { json.member("failover", json: .bool(true)) }
+        guard let details else { return }
+        json.name("consul")
+        json.verbatim(details)
     }
 }
 
@@ -58,7 +84,8 @@ extension ExportedInstance {
             endpointType: entry.instance?.endpointType ?? "", isHealthy: entry.isAnswered,
             priority: configuration.defaults.priority(of: registration), weight: registration.srvWeight,
             ttl: registration.ttl, locality: configuration.localities.locality(of: registration),
-            subdomains: names.subdomains(of: entry))
+            subdomains: names.subdomains(of: entry), tags: identity.tags, text: registration.text,
+            isMail: registration.mail)
         if subdomains.isEmpty { return nil }
     }
 
@@ -74,7 +101,11 @@ extension ExportedInstance {
         self.init(
             key: key, host: ServiceHost(text: json.text("host")), port: port, endpointType: json.text("protocol"),
             isHealthy: isHealthy, priority: priority, weight: number("weight"),
-            ttl: json.member("ttl")?.uint32Value ?? 0, locality: Locality(json.text("locality")), subdomains: subdomains
-        )
+            ttl: json.member("ttl")?.uint32Value ?? 0, locality: Locality(json.text("locality")),
+            subdomains: subdomains,
+            tags: json.strings("tags"), text: json.text("text"), isMail: json.member("mail")?.boolValue == true,
+            hasFailover: json.member("failover")?.boolValue == true,
+            // The slice drops the buffer's spare capacity.
+            details: json.member("consul").map { [] + $0.serialized()[...] })
     }
 }

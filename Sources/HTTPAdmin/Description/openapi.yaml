@@ -354,7 +354,7 @@ paths:
           content:
             application/x-ndjson:
               schema: {type: string}
-        '409': {$ref: '#/components/responses/Conflict'}
+        '409': {$ref: '#/components/responses/NoSite'}
   /api/v1/prometheus/targets:
     get:
       operationId: ListPrometheusTargets
@@ -1343,6 +1343,7 @@ components:
     Conflict: {<<: *error, description: 'The entry is managed by another API or by a source, or was modified concurrently'}
     Taken: {<<: *error, description: 'The request has replace set to false, and another service or endpoint has the ID; detail names it'}
     NoHistory: {<<: *error, description: 'The server runs with --history-size off'}
+    NoSite: {<<: *error, description: 'The node runs without --site'}
     NotUndone: {<<: *error, description: 'Something has changed since, or the entry cannot be undone'}
     NoCluster: {<<: *error, description: 'The node is not in a cluster, or the cluster rejected the request'}
     Gone: {<<: *error, description: 'The instance has expired, was deregistered, or never existed'}

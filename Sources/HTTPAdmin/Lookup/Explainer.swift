@@ -187,7 +187,7 @@ final class Explainer: Sendable {
         case .notReady? where view.nameScheme(containing: notes.queryName) is ProvidedDomain:
             return "\(name) cannot be resolved until the data of its domain has been loaded."
         case .notReady? where notes.contents.awaitsSite:
-            return "\(name) cannot be resolved until this node has a copy of the other site; see 'regdns status'."
+            return "\(name) cannot be resolved until this node has the other site's instances; see 'regdns status'."
         case .notReady?: return "The registry has not finished loading or may be out of date."
         case .invalidData?: return "\(name) cannot be resolved because its zone file failed to load."
         case .noReachableAuthority?, .networkError?: return "No upstream server could be reached."

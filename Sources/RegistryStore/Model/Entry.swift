@@ -109,12 +109,14 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
     }
 
     /// Creates an entry that belongs to no store, for an instance of another site.
-    package convenience init(detached registration: Registration) {
+    package convenience init(detached registration: Registration, value: [UInt8]?, created: Int64, modified: Int64) {
         self.init(
-            in: .detached, key: [], content: .service(registration), storedValue: nil, lease: nil,
+            in: .detached, key: [], content: .service(registration), storedValue: value, lease: nil,
             deadlineSlot: LeaseDeadlines.none, version: Version(hlc: 0, kind: .write, origin: 0, sequence: 0),
-            createRevision: 0, modRevision: 0, putCount: 1, registeredAt: 0)
+            createRevision: created, modRevision: modified, putCount: 1, registeredAt: 0)
     }
+
+    package var isDetached: Bool { namespaceBox === NamespaceBox.detached }
 
     /// Packs the registration time and put count into `time` and the upper bits of `flags`.
     private static func pack(_ registeredAt: Int64, _ putCount: Int64) -> (time: Int64, flags: UInt32) {

@@ -242,12 +242,14 @@ tests:
     input_series:
       - {series: 'regdns_site_peer_lag_seconds{job="regdns", instance="a", peer="west"}', values: 0+60x10}
       - {series: 'regdns_site_peer_lag_seconds{job="regdns", instance="a", peer="south"}', values: 1x10}
+      - {series: 'regdns_site_copy_omitted_services{job="regdns", instance="a", peer="south"}', values: 2x10}
       - {series: 'regdns_site_failed_over{job="regdns", instance="a", service="web", peer="south"}', values: 1x10}
     promql_expr_test:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 8m
         exp_samples:
           - {labels: 'ALERTS{alertname="RegdnsPeerSiteLost", alertstate="firing", job="regdns", instance="a", peer="west", severity="warning"}', value: 1}
+          - {labels: 'ALERTS{alertname="RegdnsSiteCopyFull", alertstate="firing", job="regdns", instance="a", peer="south", severity="warning"}', value: 1}
           - {labels: 'ALERTS{alertname="RegdnsServiceFailedOver", alertstate="firing", job="regdns", service="web", peer="south", severity="warning"}', value: 1}
 
   - name: the DNS certificate expires

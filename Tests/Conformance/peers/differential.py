@@ -97,12 +97,12 @@ def comparable(value, location):
 class Consul:
     """A single real Consul server. `http` and `dns` are its addresses."""
 
-    def __init__(self, directory, node=NODE, **settings):
+    def __init__(self, directory, node=NODE, wan_port=-1, **settings):
         ports = dict(zip(("http", "dns", "serf_lan", "server"), programs.free_ports(4), strict=True))
         settings = {
             "node_name": node,
             "bind_addr": "127.0.0.1",
-            "ports": {**ports, "serf_wan": -1, "grpc": -1},
+            "ports": {**ports, "serf_wan": wan_port, "grpc": -1},
             "server": True,
             "bootstrap_expect": 1,
             "performance": {"raft_multiplier": 1},

@@ -1,6 +1,7 @@
 """Two sites of three nodes, with 50 ms of delay between them. Each node is frozen, killed and restarted in turn."""
 
 import signal
+import time
 
 from linked import SiteTest, add, following, peer, policy, report, result
 from servers import wait_for
@@ -33,8 +34,14 @@ class Drill(SiteTest):
         self.settle(east, "10.2.0.1", "NXDOMAIN", "SERVFAIL")
         local = add(east[0], "10.1.0.1")
         self.settle(east, "10.1.0.1", "10.2.0.1")
-        report(east[0], local, "critical")
-        self.settle(east, "10.2.0.1", "10.1.0.1")
+        addresses = {"critical": "10.2.0.1", "passing": "10.1.0.1"}
+        longest = dict.fromkeys(addresses, 0)
+        for state in ["critical", "passing"] * 10 + ["critical"]:
+            start = time.monotonic()
+            report(east[0], local, state)
+            self.settle(east, addresses[state], *addresses.values())
+            longest[state] = max(longest[state], time.monotonic() - start)
+        print("all nodes failed over within {critical:.2f} s, and back within {passing:.2f} s".format(**longest))
         for site in (west, east):
             for index, node in enumerate(site):
                 writer = west[index - 1]

@@ -1,5 +1,7 @@
 """`regdns policy --site-failover`."""
 
+import urllib.request
+
 from changes.support import output, page, run
 from linked import SiteTest, add, ask, peer, policy, report, until
 
@@ -75,6 +77,28 @@ class Failover(SiteTest):
         self.expect(east, "b._zone.web", "10.2.0.2")
         policy(east, "west", failover=True)
         self.expect(east, "web west._site.web", "10.2.0.1")
+
+    def test_a_remote_standby_stays_a_standby(self):
+        east, west = self.east_and_west()
+        add(west, "10.2.0.2", priority=20)
+        policy(east, "west")
+        for failover, expected in [(False, "10.2.0.1 10.2.0.2"), (True, "10.2.0.1")] * 2:
+            policy(west, failover=failover)
+            until(east, "web", expected)
+            self.expect(east, "west._site.web _web._tcp", expected, "SRV")
+        report(west, "w", "critical")
+        until(east, "web", "10.2.0.2")
+
+    def test_text_and_mail_records_fail_over(self):
+        west = self.site("west", "--etcd", "127.0.0.1:0")
+        east = self.site("east", west=[west])
+        url = f"http://{west.etcd}/v2/keys/skydns/local/skydns/smtp/1"
+        value = b'value={"host": "10.2.0.2", "text": "v=1", "mail": true}'
+        urllib.request.urlopen(urllib.request.Request(url, value, method="PUT"), timeout=30).close()
+        policy(east, "west", service="smtp")
+        until(east, "smtp", "10.2.0.2")
+        self.assertEqual([str(rrset[0]) for rrset in ask(east, "smtp", "TXT").answer], ['"v=1"'])
+        self.expect(east, str(ask(east, "smtp", "MX").answer[0][0].exchange), "10.2.0.2")
 
     def test_names_that_collide(self):
         east, west = self.east_and_west(*self.zone("*.apps A 10.9.9.9\ndb A 10.9.9.8"))

@@ -92,12 +92,35 @@ class Links(SiteTest):
             self.expect(east, "west._site.web", "10.2.0.1")
 
     def test_a_copy_that_does_not_fit(self):
-        west = self.scripted(SNAPSHOT, put(1), COMMIT, *map(put, range(2, 5000)), COMMIT)
+        west = self.site("west")
         east = self.site("east", "--memory-limit", "64MiB", west=[west])
-        self.wait_for_problem(east, "raise --memory-limit")
-        self.expect(east, "west._site.web", "10.2.0.1")
+        for service in ("web", "big"):
+            policy(east, "west", service=service)
+        large = [add(west, f"10.2.{n}.{m}", "big", metadata={"a": "x" * 900}) for n in (1, 2, 3) for m in range(250)]
+        self.wait_for_problem(east, "the copy lacks 'big'")
+        add(west, "10.2.0.1")
+        until(east, "web", "10.2.0.1")
+        self.expect(east, "big west._site.big", "SERVFAIL")
+        self.assertEqual(east.request("GET", "/v1/health/service/big?dc=west")[0], 500)
+        self.assertEqual(east.metric('regdns_site_copy_omitted_services{peer="west"}'), 1)
         add(east, "10.1.0.1")
         self.expect(east, "web", "10.1.0.1")
+        for instance_id in large[1:]:
+            west.call("DELETE", f"/api/v1/instances/{instance_id}")
+        until(east, "big", "10.2.1.0")
+        self.assertNotIn("problem", peer(east))
+
+    def test_services_with_a_policy_are_omitted_last(self):
+        west = self.scripted()
+        east = self.site("east", "--memory-limit", "64MiB", west=[west])
+        policy(east, "west")
+        west.messages = [SNAPSHOT, put(1), put(2), *(put(n, f"s{n}") for n in range(3000)), COMMIT]
+        until(east, "web", "10.2.0.1 10.2.0.2")
+        self.assertLess(east.metric('regdns_site_copy_bytes{peer="west"}'), east.metric("regdns_site_copy_limit_bytes"))
+        # Not even the names of these fit.
+        west.messages = [SNAPSHOT, *(put(n, f"s{n}") for n in range(20000)), COMMIT]
+        self.wait_for_problem(east, f"{west.http} exports more than fits")
+        self.expect(east, "west._site.web", "10.2.0.1 10.2.0.2")
 
     def test_a_large_service(self):
         east = self.site("east", west=[self.scripted(SNAPSHOT, *map(put, range(6000)), COMMIT)])
@@ -116,7 +139,11 @@ class Links(SiteTest):
 
     def test_only_changes_to_exported_fields_are_sent(self):
         west = self.server("--site", "west", "--export", "WEB*")
-        add(west, "10.2.0.1", instance_id="w", metadata={"password": "s3cret"})
+        add(west, "10.2.0.1", instance_id="w")
+        check = {"CheckID": "c", "Output": "s3cret", "Definition": {"HTTP": "http://127.0.0.1/s3cret"}}
+        box = {"Node": "box", "Address": "10.2.0.9", "Service": {"Service": "web"}}
+        checks = [check, {**check, "CheckID": "d", "ServiceID": "web"}]
+        west.call("PUT", "/v1/catalog/register", {**box, "Checks": checks})
         leased = west.register("web2", "10.2.0.2:80", ttl=300)
         stream = map(json.loads, self.open_stream(west))
         self.assertNotIn("s3cret", str(list(iter(stream.__next__, COMMIT))))
@@ -124,7 +151,8 @@ class Links(SiteTest):
         west.call("PUT", "/v1/kv/web", "value")
         west.call("PUT", f"/api/v1/instances/{leased}/heartbeat")
         west.register("web2", "10.2.0.2:80", ttl=200)
-        report(west, "w", "warning", "slow")
+        report(west, "w", "passing", "slow")
+        west.call("PUT", "/v1/catalog/register", {**box, "Checks": [{**each, "Output": "new"} for each in checks]})
         west.register("web3", "10.2.0.4:80")
         first = next(message for message in stream if message != COMMIT)
         self.assertEqual((first["service"], next(stream)), ("web3", COMMIT))

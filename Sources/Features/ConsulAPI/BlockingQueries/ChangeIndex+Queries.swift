@@ -108,7 +108,9 @@ extension ChangeIndex {
     }
 
     private func status(of index: Int64, _ result: QueryResult) -> IndexStatus {
-        IndexStatus(
+        // Each node has its own indexes for peer sites.
+        if result.topics.topics.first?.site != nil, index > result.value.version.number { return .unverified }
+        return IndexStatus(
             of: index, number: result.value.version.number, changedAt: result.value.changedAt, in: registry,
             sharesRevisions: sharesRevisions)
     }
@@ -228,7 +230,7 @@ extension ChangeIndex {
             changedAt = max(modifyIndex ?? 0, min(self.state(of: [.deletedKeys(tenant, folder)]).index, state.index))
             isExact = false
         }
-        let catalogTopics = topics.filter { if case .catalog = $0 { true } else { false } }
+        let catalogTopics = topics.filter(\.isCatalog)
         // The response counts as changed whenever this index moves, even if its body is the same.
         var dataIndex = catalogTopics.isEmpty ? 0 : self.state(of: catalogTopics).index
         // A client may have seen a key on another node that was created and deleted between two queries on this one.

@@ -80,6 +80,14 @@ extension ChangeIndex {
 }
 
 extension ChangeIndex.Topic {
+    /// Whether each change moves the index of a response. See `catalog`.
+    var isCatalog: Bool {
+        switch self {
+        case .catalog, .remote(_, service: nil): true
+        default: false
+        }
+    }
+
     /// Adds what a cached response of the catalog depends on. Other topics add nothing, because their responses are
     /// used only after comparing the `TopicState`.
     func add(to sources: inout ResponseSources) {
@@ -91,7 +99,7 @@ extension ChangeIndex.Topic {
         case .everything(let tenant):
             Self.catalog(tenant).add(to: &sources)
             Self.nodes(tenant).add(to: &sources)
-        case .keys, .deletedKeys, .sessions, .members: break
+        case .keys, .deletedKeys, .sessions, .members, .remote: break
         }
     }
 }

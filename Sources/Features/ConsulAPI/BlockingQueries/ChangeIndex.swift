@@ -36,17 +36,21 @@ final class ChangeIndex: Sendable {
         case sessions(Namespace)
         /// The cluster's members and their status, which are not in the store. See `membersChanged()`.
         case members
+        /// One service of a peer site, or all of them. It is the only topic of its query.
+        case remote(site: String, service: String?)
+
+        var site: String? { if case .remote(let site, _) = self { site } else { nil } }
     }
 
     /// When some topics last changed. Each further change makes it unequal.
     struct TopicState: Equatable, Sendable {
         /// The last store revision that changed one of them.
         let revision: Int64
-        /// The index of the last change of the members, or 0 if they are not among the topics.
-        let membersIndex: Int64
+        /// The index of the last change of the members or the remote service, or 0 if neither is among the topics.
+        let externalIndex: Int64
 
         /// At least 1, because clients treat index 0 as unset.
-        var index: Int64 { max(1, ConsulIndex.of(revision), membersIndex) }
+        var index: Int64 { max(1, ConsulIndex.of(revision), externalIndex) }
     }
 
     /// The topics of one response. Its waiters share the list, so each of them costs the same for any number of topics.
@@ -80,6 +84,7 @@ final class ChangeIndex: Sendable {
         /// The index of the last change of the members, or 0 if there was none.
         var membersIndex: Int64 = 0
         var numbers: ResponseIndexes
+        var remote: RemoteIndexes
         /// False until the first query, so that a server without Consul clients records no topics.
         var isTracking = false
         var waiters: [UInt64: Waiter] = [:]
@@ -110,9 +115,10 @@ final class ChangeIndex: Sendable {
         }
 
         func state(of topics: [Topic]) -> TopicState {
-            TopicState(
+            if let index = topics.first.flatMap(remote.index) { return TopicState(revision: 0, externalIndex: index) }
+            return TopicState(
                 revision: topics.lazy.filter { $0 != .members }.map { last[$0] ?? floor }.max() ?? floor,
-                membersIndex: topics.contains(.members) ? membersIndex : 0)
+                externalIndex: topics.contains(.members) ? membersIndex : 0)
         }
     }
 
@@ -141,7 +147,8 @@ final class ChangeIndex: Sendable {
             State(
                 position: revision, floor: revision, maxTopics: memory.scaled(131_072, like: .consulResponses),
                 maxEndedEntries: memory.scaled(65_536, like: .consulResponses),
-                numbers: ResponseIndexes(maxQueries: memory.scaled(65_536, like: .consulResponses))))
+                numbers: ResponseIndexes(maxQueries: memory.scaled(65_536, like: .consulResponses)),
+                remote: RemoteIndexes(maxTopics: memory.scaled(16_384, like: .consulResponses))))
     }
 
     /// Reserves one of the tenant's blocking queries; nil, and counted as refused, if its share is used up.
@@ -182,6 +189,21 @@ final class ChangeIndex: Sendable {
             state.wake(.members)
         }
         follow()
+    }
+
+    /// Wakes the queries of a peer site. Call it after the new copy has become readable.
+    ///
+    /// - Parameters:
+    ///   - services: Nil for all.
+    ///   - now: Unix milliseconds.
+    func remoteServicesChanged(_ services: Set<String>?, in site: String, now: Int64) {
+        let woken: [CheckedContinuation<Bool, Never>] = state.withLock { state in
+            let topics: [Topic]? = state.remote.record(services, in: site, now: now)
+            state.recent = nil
+            for topic in topics ?? state.lists.keys.filter({ $0.site == site }) { state.wake(topic) }
+            return exchange(&state.woken, with: [])
+        }
+        for continuation in woken { continuation.resume(returning: true) }
     }
 
     func state(of topics: [Topic]) -> TopicState { state(of: TopicList(topics)) }
@@ -308,7 +330,8 @@ final class ChangeIndex: Sendable {
     var counts: ConsulStatistics {
         state.withLock {
             ConsulStatistics(
-                waiting: $0.waiters.count, refused: $0.refused, topics: $0.last.count, queries: $0.numbers.count,
+                waiting: $0.waiters.count, refused: $0.refused, topics: $0.last.count + $0.remote.count,
+                queries: $0.numbers.count,
                 deferredExpiries: $0.deferredExpiries)
         }
     }

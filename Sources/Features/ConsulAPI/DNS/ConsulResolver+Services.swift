@@ -49,7 +49,10 @@ extension ConsulResolver {
     private func remoteMembers(_ label: [UInt8], tag: [UInt8]?, _ lookup: inout Lookup) -> [NameMember]? {
         guard peerSite != nil || domain.topLabel(of: lookup.queryName) != domain.datacenter else { return nil }
         let labels: [[UInt8]] = [label] + (tag.map { [KeyLayout.dnsLabel(utf8: $0)] } ?? [])
-        return resolver.siteMembers(ofService: labels, in: peerSite, &lookup)
+        let type: RRType = lookup.type
+        return resolver.siteMembers(ofService: labels, in: peerSite, &lookup)?.map { member in
+            member.moved(to: domain.directory.details(of: member.entry)?.taggedHosts.first { $0.recordType == type })
+        }
     }
 
     /// Returns the instances of a service that have the tag, each with the host that suits the query type.

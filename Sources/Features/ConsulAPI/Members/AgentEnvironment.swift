@@ -1,3 +1,4 @@
+import DNSServer
 package import HTTPServer
 
 /// The parts of the server that the agent reports on or controls. The defaults are those of a standalone node.
@@ -8,6 +9,8 @@ package struct AgentEnvironment: Sendable {
     package var dnsDomain: String?
     /// The listen addresses that serve `dnsDomain`.
     package var dnsAddresses: [(host: String, port: Int)] = []
+    /// Nil without `--site`.
+    var sites: PeerSites?
 
     package init() {}
 }

@@ -54,7 +54,8 @@ extension ConsulAPI {
             "prerelease": "", "revision": ConsulAgent.revision, "version": ConsulAgent.consulVersion,
         ]
         let server: KeyValuePairs = [
-            "acl": dialect.requiresTokens ? "enabled" : "disabled", "bootstrap": "false", "known_datacenters": "1",
+            "acl": dialect.requiresTokens ? "enabled" : "disabled", "bootstrap": "false",
+            "known_datacenters": "\(1 + agent.remoteDatacenters(for: tenant).count)",
             "leader": "\(isLeader)", "leader_addr": leader.serverAddress, "server": "true",
         ]
         let raft: KeyValuePairs = [

@@ -35,6 +35,9 @@ package final class ConsulMembers: Sendable {
     /// The members that are nodes of the catalog: those that have not left. Each runs the `consul` service.
     package var servers: [ConsulMember] { all.filter { $0.status != .left } }
 
+    /// `servers` by lowercase name.
+    var serversByName: [String: ConsulMember] { state.withLock { $0.byName } }
+
     /// The member that is reported as the leader, so that all nodes name the same one. It has no special role.
     var leader: ConsulMember { state.withLock { state in state.sorted.first { $0.status == .alive } ?? state.local } }
 

@@ -18,7 +18,7 @@ struct NodeLookup: Sendable {
             .union(members.servers.map { $0.name.lowercased() })
     }
 
-    fileprivate static func combined(_ registered: NodeRecord?, _ member: ConsulMember?) -> NodeRecord? {
+    static func combined(_ registered: NodeRecord?, _ member: ConsulMember?) -> NodeRecord? {
         guard let member else { return registered }
         var node = registered ?? NodeRecord(name: member.name, address: member.address)
         // The agent API stores the address that the node had at the time.

@@ -66,7 +66,7 @@ extension ServiceRecord {
         json.endObject()
     }
 
-    private func writeWeights(as name: String, into json: inout JSONWriter) {
+    func writeWeights(as name: String, into json: inout JSONWriter) {
         json.name(name)
         json.beginObject()
         json.member("Passing", Int64(weights.passing))

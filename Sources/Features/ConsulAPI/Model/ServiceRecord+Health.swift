@@ -22,6 +22,10 @@ extension ServiceRecord {
     /// The ID of the derived check that shows a status other than `UP`.
     var statusCheckID: String { "_status:\(id)" }
 
+    func statusCheck(output: String) -> Check {
+        Check(id: statusCheckID, name: "Registered status", status: .critical, output: output)
+    }
+
     // MARK: Reading
 
     /// Reads an instance as clients see it. The record must not be stored.
@@ -65,10 +69,7 @@ extension ServiceRecord {
             derivedChecks.append(Check(drain, service: id))
         }
         if !instance.isAnswering, !isCritical, derivedChecks.status != .critical {
-            derivedChecks.append(
-                Check(
-                    id: statusCheckID, name: "Registered status", status: .critical,
-                    output: "the instance status is \(instance.status)"))
+            derivedChecks.append(statusCheck(output: "the instance status is \(instance.status)"))
         }
     }
 

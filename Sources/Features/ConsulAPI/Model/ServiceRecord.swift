@@ -26,7 +26,7 @@ struct ServiceRecord: Sendable {
     var port = 0
     var meta: [(name: String, text: String)] = []
     /// The locality that the API shows. It is only read: `meta` stores it.
-    private(set) var locality: Locality?
+    var locality: Locality?
     var taggedAddresses: JSONValue?
     var weights = Weights()
     var enableTagOverride = false

@@ -156,39 +156,16 @@ struct ConsulCatalog: Sendable {
     /// Responds with all service names, each with the union of its instances' tags.
     func services(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         try registry.checkSources(of: nil, in: request.namespace)
-        var services: [(name: String, tags: [String])]
-        if request.nodeMeta.isEmpty, !request.hasFilter {
-            services = summary.services.current(request.namespace).services
-            let own: String = ConsulMember.serviceName
-            let position = services.firstIndex { !$0.name.utf8.lexicographicallyPrecedes(own.utf8) } ?? services.count
-            if position == services.count || services[position].name != own { services.insert((own, []), at: position) }
-        } else {
-            services = try matchingServices(request)
+        guard request.nodeMeta.isEmpty, !request.hasFilter else {
+            let entries: [Entry] = registry.instances(namespace: request.namespace)
+            let all = instances(entries, servers: agent.members.servers, request.namespace)
+            return try ServiceList(of: all, in: agent.datacenter, matching: request).response(request)
         }
-        return try .consul(request) { json, meter throws(APIError) in
-            json.beginObject()
-            for (name, tags) in services {
-                json.member(name, tags)
-                try meter.collect(json.count) { json.takeBytes() }
-            }
-            json.endObject()
-        }
-    }
-
-    /// Returns the services and tags of the instances that match `?node-meta=` and `?filter=`, in byte order.
-    private func matchingServices(_ request: ConsulRequest) throws(APIError) -> [(name: String, tags: [String])] {
-        // The keys are bytes, because Swift treats some different spellings as equal.
-        var services: [[UInt8]: TagUnion] = [:]
-        let (meta, entries) = (request.nodeMeta, registry.instances(namespace: request.namespace))
-        try request.withFilter(.catalogService) { matches throws(APIError) in
-            for instance in instances(entries, servers: agent.members.servers, request.namespace)
-            where instance.node.has(meta) && matches(instance.listed(agent.datacenter)) {
-                services[Array(instance.record.name.utf8), default: TagUnion()].add(instance.record.tags)
-            }
-        }
-        return services.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map {
-            (String(decoding: $0.key, as: UTF8.self), $0.value.all)
-        }
+        var services: [(name: String, tags: [String])] = summary.services.current(request.namespace).services
+        let own: String = ConsulMember.serviceName
+        let position = services.firstIndex { !$0.name.utf8.lexicographicallyPrecedes(own.utf8) } ?? services.count
+        if position == services.count || services[position].name != own { services.insert((own, []), at: position) }
+        return try ServiceList(services: services).response(request)
     }
 
     func service(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {

@@ -58,6 +58,12 @@ struct ConsulNodes: ConsulDirectory {
     /// Returns an instance's node if it has no address of its own, and its tagged addresses. Nil for the instances of
     /// other APIs.
     func details(of entry: Entry) -> ConsulDomain.InstanceDetails? {
+        if let remote = Self.remoteInstance(entry, containing: #""lan_ipv"#) {
+            // Remote nodes have no names here.
+            let ofNode: JSONValue? = remote.record.address.isEmpty ? remote.node.taggedAddresses : nil
+            return ConsulDomain.InstanceDetails(
+                addressNode: nil, taggedHosts: [remote.record.taggedAddresses, ofNode].flatMap(Self.hosts))
+        }
         guard let instance = entry.instance, ServiceRecord.hasConsulFields(instance) else { return nil }
         // Most instances have no tagged addresses, and are not parsed.
         let isTagged = instance.extra?.contains(text: #""lan_ipv"#) ?? false
@@ -72,11 +78,19 @@ struct ConsulNodes: ConsulDirectory {
 
     /// Returns the weight that the checks of an instance and its node imply. Nil unless its two weights differ.
     func healthDependentWeight(of entry: Entry) -> Int? {
+        if let remote = Self.remoteInstance(entry, containing: #""Weights":"#) {
+            return remote.isPassing ? remote.record.weights.passing : remote.record.weights.warning
+        }
         guard entry.instance?.extra?.contains(text: #""Weights":{"Passing":1,"Warning":1}"#) == false,
             let record = ServiceRecord(consul: entry), record.weights.passing != record.weights.warning
         else { return nil }
         let nodeChecks = lookup.node(named: record.node, in: .default)?.checks ?? []
         return (record.checks + nodeChecks).status == .warning ? record.weights.warning : record.weights.passing
+    }
+
+    /// Decodes an instance of another site, if its details have some text.
+    private static func remoteInstance(_ entry: Entry, containing text: String) -> CatalogInstance? {
+        entry.isDetached && entry.storedValue?.contains(text: text) == true ? CatalogInstance(remote: entry) : nil
     }
 
     /// Returns the tagged addresses that the DNS serves. Those of a node are strings, and those of a service objects.

@@ -49,9 +49,9 @@ extension ConsulAPI {
         read("/v1/health/checks/{name...}", "GetChecks", needing: "Missing service name", ofService, catalog.checks)
         read("/v1/health/node/{name...}", "GetNodeChecks", needing: "Missing node name", ofNode, catalog.nodeChecks)
         read("/v1/health/state/{name...}", "GetState", needing: "Missing check state", ofState, catalog.state)
-        let datacenter = agent.datacenter
         add(.get, "/v1/catalog/datacenters", "ListDatacenters", to: &routes) { request throws(APIError) in
-            try .consul(.array([.string(datacenter)]), request)
+            let names: [String] = [agent.datacenter] + agent.remoteDatacenters(for: request.namespace)
+            return try .consul(.array(names.map(JSONValue.string)), request)
         }
     }
 }

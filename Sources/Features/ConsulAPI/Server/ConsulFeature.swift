@@ -55,6 +55,7 @@ package struct ConsulFeature: Feature {
         let (plan, cluster, store) = (server.plan, server.cluster, server.externalStore?.store)
         var environment = AgentEnvironment()
         environment.cluster = cluster.map(GossipConsulCluster.init)
+        environment.sites = server.sites
         if let domain {
             environment.dnsDomain = domain.textWithoutFinalDot + "."
             environment.dnsAddresses = plan.dns.listen.map { ($0.host, Int($0.port)) }
@@ -73,6 +74,7 @@ package struct ConsulFeature: Feature {
         part.api.addRoutes(to: &server.http.routes)
         server.http.scopeRules.append(part.api)
         server.backupSections[.consul] = part.api
+        server.makeExportDetails = { ConsulExportDetails(part.api.catalog) }
         server.add(part)
         server.add(MembersPart(api: part.api, context: server.context))
         server.add(try ServiceFilePart(files, api: part.api, context: server.context), .writers)

@@ -9,7 +9,7 @@ extension ConsulAPI {
     func register(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
         let (body, namespace) = (try ServiceRecord.members(of: request.body), request.namespace)
         try BodyFields.catalogRegistration.validate(body)
-        try ConsulRequest.check(datacenter: try body.string("Datacenter"), is: agent.datacenter)
+        try agent.checkIsLocal(datacenter: try body.string("Datacenter"), for: request.namespace)
         let skipsNode = try body.bool("SkipNodeUpdate") ?? false
         let node = try nodeToRegister(body, skipsUpdate: skipsNode, in: namespace)
         var service = try body.object("Service").map { (service) throws(APIError) in
@@ -75,7 +75,7 @@ extension ConsulAPI {
     func deregister(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
         let (body, namespace) = (try ServiceRecord.members(of: request.body), request.namespace)
         try BodyFields.catalogDeregistration.validate(body)
-        try ConsulRequest.check(datacenter: try body.string("Datacenter"), is: agent.datacenter)
+        try agent.checkIsLocal(datacenter: try body.string("Datacenter"), for: request.namespace)
         guard let name = try body.nonEmptyString("Node") else { throw NodeRecord.missingName }
         // The response is a success even if there is nothing to remove, so a lagging mirror must not decide that.
         let known = try body.nonEmptyString("ServiceID").flatMap {

@@ -1,5 +1,6 @@
 import APISupport
 import DNSServer
+import FeatureAPI
 import HTTPServer
 import JSON
 import Metrics
@@ -21,6 +22,7 @@ final class ExportAPI: ServerPart {
     private let patterns: Mutex<[String]>
     private let registry: Registry
     private let view: DNSView
+    private let makeDetails: @Sendable () -> (any ExportDetails)?
     /// Returns why other nodes of this site may have newer data.
     private let isolationReason: @Sendable () -> String?
     /// Separate from those of the event streams, so that local clients cannot lock other sites out.
@@ -30,9 +32,11 @@ final class ExportAPI: ServerPart {
 
     init(
         site: String?, patterns: [String], registry: Registry, view: DNSView,
+        makeDetails: @escaping @Sendable () -> (any ExportDetails)? = { nil },
         isolationReason: @escaping @Sendable () -> String? = { nil }
     ) {
         self.isolationReason = isolationReason
+        self.makeDetails = makeDetails
         self.site = site
         self.patterns = Mutex(patterns)
         self.registry = registry
@@ -81,7 +85,7 @@ final class ExportAPI: ServerPart {
     private func export(_ site: String, through send: HTTPResponse.Send) async throws {
         var settings: (patterns: [String], version: UInt64) { (patterns.withLock { $0 }, view.configurationCount) }
         let initial: (patterns: [String], version: UInt64) = settings
-        var cursor = ExportCursor(registry: registry, view: view, patterns: initial.patterns)
+        var cursor = ExportCursor(registry: registry, view: view, patterns: initial.patterns, details: makeDetails())
         try await commit(cursor.snapshot(), after: .snapshot(site: site), through: send)
         var deadline: ContinuousClock.Instant = .now + ExportMessage.commitInterval
         while true {

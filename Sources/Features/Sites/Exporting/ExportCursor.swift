@@ -1,5 +1,6 @@
 import APISupport
 import DNSServer
+import FeatureAPI
 import RegistryStore
 
 /// One follower's position in the registry's change feed. It remembers no instances, so a stream needs no buffer.
@@ -11,15 +12,20 @@ struct ExportCursor {
     private(set) var revision: Int64
     /// The unstored check results that the follower has seen.
     private var results: LocalResults
+    private var details: (any ExportDetails)?
+    /// The lowercased services whose policy has `failover`.
+    private var failoverServices: Set<String>
 
     /// - Parameter patterns: The lowercased values of `--export`.
-    init(registry: Registry, view: DNSView, patterns: [String]) {
+    init(registry: Registry, view: DNSView, patterns: [String], details: (any ExportDetails)?) {
+        self.details = details
         self.registry = registry
         self.patterns = TokenScope(services: patterns, keyPrefixes: [], isReadOnly: true)
         names = view.entryNames
         configuration = view.configuration
         revision = registry.revision
         results = registry.localHealth.results
+        failoverServices = Self.failoverServices(in: registry)
     }
 
     /// Returns all instances. They may be newer than `revision`, which only makes `advance` repeat some.
@@ -33,6 +39,9 @@ struct ExportCursor {
             !update.batches.contains(where: \.restarts)
         else { return nil }
         revision = update.through
+        // These are current, so they replace what the feed has for the same instances.
+        let affected: [Entry] =
+            (details?.takeAffectedInstances(after: update.batches) ?? []) + takeChangedPolicies(update.batches)
         var removals: Set<ExportedInstance.Key> = []
         var puts: [ExportedInstance.Key: ExportedInstance] = [:]
         for batch in update.batches {
@@ -48,10 +57,24 @@ struct ExportCursor {
             }
             for instance in pairs.compactMap(\.new) { puts[instance.key] = instance }
         }
-        for id in takeChangedResults() {
-            if let instance = exported(registry.entry(namespace: .default, id: id)) { puts[instance.key] = instance }
-        }
+        let checked: [Entry] = takeChangedResults().compactMap { registry.entry(namespace: .default, id: $0) }
+        for instance in (affected + checked).compactMap(exported) { puts[instance.key] = instance }
         return removals.subtracting(puts.keys).map(ExportMessage.remove) + puts.values.map(ExportMessage.put)
+    }
+
+    private static func failoverServices(in registry: Registry) -> Set<String> {
+        let entries: [Entry] = registry.range(namespace: .default.with(.policies), lower: [], upper: nil).entries
+        return Set(RoutingPolicy.list(entries).filter(\.policy.failover).map(\.service))
+    }
+
+    /// Returns the instances of the services that have gained or lost `failover`.
+    private mutating func takeChangedPolicies(_ batches: [ChangeBatch]) -> [Entry] {
+        let policies: Namespace = .default.with(.policies)
+        guard batches.contains(where: { $0.changes.contains { $0.namespace == policies } }) else { return [] }
+        let old: Set<String> = exchange(&failoverServices, with: Self.failoverServices(in: registry))
+        return old.symmetricDifference(failoverServices).flatMap {
+            registry.instances(namespace: .default, ofServiceInAnyCase: $0)
+        }
     }
 
     private mutating func takeChangedResults() -> Set<String> {
@@ -62,9 +85,13 @@ struct ExportCursor {
     }
 
     private func exported(_ entry: Entry?) -> ExportedInstance? {
-        guard let entry, let service = entry.indexedService, patterns.includes(service: service.lowercased()) else {
-            return nil
-        }
-        return ExportedInstance(results.shown(entry), names: names, configuration)
+        guard let entry, let service = entry.indexedService?.lowercased(), patterns.includes(service: service),
+            var instance = ExportedInstance(results.shown(entry), names: names, configuration)
+        else { return nil }
+        instance.hasFailover = failoverServices.contains(service)
+        instance.details = details?.details(of: entry, showing: results)
+        // A line that is too long would end the stream for all services.
+        if instance.details?.count ?? 0 > ExportMessage.maxBytes / 2 { instance.details = nil }
+        return instance
     }
 }

@@ -102,6 +102,9 @@ struct PeerSitesPart: Service, ServerPart {
             .gauge(
                 "regdns_site_copy_bytes", "Estimated memory use of the copy of a peer site.", by: "peer",
                 all.map { ($0.site, $0.bytes) }),
+            .gauge(
+                "regdns_site_copy_omitted_services", "Services of a peer site that do not fit in its copy.", by: "peer",
+                all.map { ($0.site, $0.omittedServices.count) }),
             .gauge("regdns_site_copy_limit_bytes", "The most memory that each copy may use.", maxBytes),
             MetricFamily(
                 "regdns_site_failed_over", .gauge, help: "1 for each service whose name resolves to a peer site.",

@@ -1,3 +1,4 @@
+import Basics
 import JSON
 
 /// The state of the link to one site. Times are in monotonic milliseconds.
@@ -15,6 +16,7 @@ struct PeerStatus: Sendable {
     }
 
     let site: String
+    let maxBytes: Int
     /// The time of the last commit, or else of the start.
     var contactAt: Int64
     /// The node that is being followed.
@@ -25,6 +27,7 @@ struct PeerStatus: Sendable {
     var problems: [Int: String] = [:]
     var instances: Int = 0
     var bytes: Int = 0
+    var omittedServices: [String] = []
     var connections: Int = 0
 
     var state: State {
@@ -33,7 +36,16 @@ struct PeerStatus: Sendable {
     }
 
     var problem: String? {
-        problems.isEmpty ? nil : problems.sorted { $0.key < $1.key }.map(\.value).joined(separator: "; ")
+        let all: [String] = problems.sorted { $0.key < $1.key }.map(\.value) + (memoryProblem.map { [$0] } ?? [])
+        return all.isEmpty ? nil : all.joined(separator: "; ")
+    }
+
+    var memoryProblem: String? {
+        guard !omittedServices.isEmpty else { return nil }
+        let names: [String] = omittedServices.prefix(3).map { PlainText.quoted($0) }
+        let more: String = omittedServices.count > names.count ? " and \(omittedServices.count - names.count) more" : ""
+        return "the copy lacks \(names.joined(separator: ", "))\(more), because the site "
+            + CopyBuilder.overLimitText(maxBytes)
     }
 
     /// An element of `peer_sites` in `/api/v1/status`.

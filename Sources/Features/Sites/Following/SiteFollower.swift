@@ -8,6 +8,8 @@ import Synchronization
 final class SiteFollower: Sendable {
     /// Each attempt transfers as much as fits.
     private static let overLimitDelay: Duration = .seconds(10)
+    private static let longestOverLimitDelay: Duration = .seconds(300)
+    private static let snapshotWanted = LinkError("has services that may fit now")
     private static let probeInterval: Duration = .seconds(1)
 
     private let site: String
@@ -24,7 +26,7 @@ final class SiteFollower: Sendable {
         self.maxBytes = maxBytes
         self.view = view
         self.logger = logger
-        state = Mutex(PeerStatus(site: peer.name, contactAt: view.clock.monotonicMilliseconds()))
+        state = Mutex(PeerStatus(site: peer.name, maxBytes: maxBytes, contactAt: view.clock.monotonicMilliseconds()))
     }
 
     var status: PeerStatus { state.withLock { $0 } }
@@ -68,13 +70,26 @@ final class SiteFollower: Sendable {
     private func follow(_ index: Int, allowsIsolated: Bool) async -> LinkError {
         guard !Task.isCancelled else { return LinkError("was not contacted") }
         let link: PeerLink = links[index]
-        var builder = CopyBuilder(site: site, maxBytes: maxBytes)
-        let error: LinkError = await link.read(allowsIsolated: allowsIsolated) { message in
-            if let commit = try builder.apply(message) { publish(commit, from: link, isIsolated: allowsIsolated) }
-        }
+        var error: LinkError
+        var delay: Duration = Self.overLimitDelay
+        repeat {
+            error = await read(link, allowsIsolated: allowsIsolated, nextSnapshotAt: now + delay.wholeMilliseconds)
+            delay = min(delay * 2, Self.longestOverLimitDelay)
+        } while error == Self.snapshotWanted
         disconnect(index, because: Task.isCancelled ? nil : "\(link.url) \(error.why)")
         if error.isOverLimit { try? await Task.sleep(for: Self.overLimitDelay) }
         return error
+    }
+
+    private func read(_ link: PeerLink, allowsIsolated: Bool, nextSnapshotAt: Int64) async -> LinkError {
+        var builder = CopyBuilder(site: site, maxBytes: maxBytes, previous: view.copy(ofSite: site)) { [view, site] in
+            Set(view.siteFailovers.filter { $0.value.contains(site) }.keys)
+        }
+        return await link.read(allowsIsolated: allowsIsolated) { message in
+            guard let commit = try builder.apply(message, now: view.clock.unixMilliseconds()) else { return }
+            publish(commit, from: link, isIsolated: allowsIsolated)
+            if now >= nextSnapshotAt, builder.wantsSnapshot { throw Self.snapshotWanted }
+        }
     }
 
     /// Stops using the site for failover if it has been disconnected for too long.
@@ -97,9 +112,12 @@ final class SiteFollower: Sendable {
                 peer.copy = commit.copy
                 peer.isConnected = !isIsolated
                 peer.isExpired = false
+                peer.staleSince = nil
             }
             status.instances = commit.copy.instanceCount
             status.bytes = commit.copy.bytes
+            let wasWhole: Bool = exchange(&status.omittedServices, with: commit.copy.omittedServices).isEmpty
+            if wasWhole, let problem = status.memoryProblem { logger.warning("site \(site): \(problem)") }
             guard status.url == nil else { return }
             status.connections += 1
             status.url = link.url
@@ -112,7 +130,12 @@ final class SiteFollower: Sendable {
 
     private func disconnect(_ index: Int, because problem: String?) {
         state.withLock { status in
-            if status.url.take() != nil { view.update(site: site, services: []) { $0.isConnected = false } }
+            if status.url.take() != nil {
+                view.update(site: site, services: []) { peer in
+                    peer.isConnected = false
+                    peer.staleSince = status.contactAt
+                }
+            }
             guard let problem, status.problems.updateValue(problem, forKey: index) != problem else { return }
             logger.warning("cannot follow site \(site): \(problem)")
         }

@@ -44,7 +44,8 @@ package struct SitesFeature: Feature {
     package func start(_ server: Server, _ services: SharedServices) {
         let view: DNSView = services.dns.view
         let api = ExportAPI(
-            site: configuration.name, patterns: configuration.exports, registry: server.registry, view: view
+            site: configuration.name, patterns: configuration.exports, registry: server.registry, view: view,
+            makeDetails: server.makeExportDetails
         ) { [cluster = server.cluster, store = server.externalStore?.store] in
             store?.status.staleSeconds == nil ? cluster?.isolationReason : "this node is out of sync with its store"
         }

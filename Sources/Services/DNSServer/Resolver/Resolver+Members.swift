@@ -22,7 +22,9 @@ package struct NameMember {
         guard let host else { return self }
         var registration = registration
         registration.host = host
-        return NameMember(entry: entry, registration: registration, name: name)
+        var member = NameMember(entry: entry, registration: registration, name: name)
+        member.remoteTargets = remoteTargets
+        return member
     }
 
     /// The label count of the name, used by the group rule (`Resolver.grouped`) and for tie-breaking.

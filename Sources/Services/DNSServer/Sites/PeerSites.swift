@@ -10,13 +10,21 @@ package final class PeerSites: Sendable {
         package var isExpired: Bool = false
         /// Whether the copy is receiving changes from a node that is not isolated.
         package var isConnected: Bool = false
+        /// When the site last confirmed the copy, in monotonic milliseconds. Nil while a node is followed.
+        package var staleSince: Int64?
     }
 
+    /// Receives the arguments of `DNSView.update(site:services:_:)` after the change. It must return quickly.
+    package typealias Observer = @Sendable (_ site: String, _ services: Set<String>?) -> Void
+
     /// The longest TTL of a remote instance's records, in seconds.
-    static let maxTTL: UInt32 = 5
+    package static let maxTTL: UInt32 = 5
 
     /// The name of this node's own site.
     let local: String
+    /// The peers, in the order of `--peer-site`.
+    package let names: [String]
+    fileprivate let observers = Mutex<[Observer]>([])
     let changes = ScopeChanges()
     /// Never locked under the view's lock.
     fileprivate let state: Mutex<[String: Peer]>
@@ -25,10 +33,13 @@ package final class PeerSites: Sendable {
 
     package init(local: String, peers: [String]) {
         self.local = local
+        names = peers
         state = Mutex(peers.reduce(into: [:]) { $0[$1] = Peer() })
     }
 
-    var peers: [String: Peer] { state.withLock { $0 } }
+    package var peers: [String: Peer] { state.withLock { $0 } }
+
+    package func observe(_ observer: @escaping Observer) { observers.withLock { $0.append(observer) } }
 
     /// A lock-free filter that is true for every label of a service with site failover, and for few others.
     @inline(__always)
@@ -54,7 +65,14 @@ package final class PeerSites: Sendable {
     }
 }
 
+extension PeerSites.Peer {
+    /// Whether the site may have instances with this query label that the node does not know.
+    func lacks(_ label: String) -> Bool { copy.map { $0.service(withLabel: label)?.content.isOmitted == true } ?? true }
+}
+
 extension DNSView {
+    package func copy(ofSite site: String) -> SiteCopy? { sites?.peers[site]?.copy }
+
     /// Changes what the node knows about a peer site, and invalidates the responses that depend on it.
     ///
     /// - Parameter services: The services that are affected, or nil for all.
@@ -72,5 +90,6 @@ extension DNSView {
             noteExternalChange()
             return peers.updateValue(peer, forKey: site)
         }
+        for observer in sites.observers.withLock({ $0 }) { observer(site, services) }
     }
 }

@@ -65,6 +65,9 @@ extension Resolver {
             var healthy: [(label: String, entry: Entry)] = service.instances.compactMap { label, instance in
                 instance.entry.isAnswered && instance.subdomains.contains(subdomain) ? (label, instance.entry) : nil
             }
+            if service.instances.first?.value.hasFailover == true, Self.failoverTypes.contains(lookup.type) {
+                removeStandbys(from: &healthy, notes: lookup.notes)
+            }
             if healthy.count > ViewTree.maxUnsampledMembers {
                 healthy.shuffle()
                 lookup.sampleMilliseconds = Self.remoteSampleMilliseconds
@@ -74,6 +77,12 @@ extension Resolver {
             }
             return Self.collapse(members(healthy, of: name, in: site))
         }
+    }
+
+    private func removeStandbys(from entries: inout [(label: String, entry: Entry)], notes: (any LookupObserver)?) {
+        guard let best = entries.compactMap(\.entry.registration?.srvPriority).min() else { return }
+        entries.removeAll { $0.entry.registration?.srvPriority != best }
+        notes?.note(.policy, "That site's policy returns only its best priority, which is \(best) (failover).")
     }
 
     /// Each member is named like a local instance, so that the service's policy applies to it.

@@ -44,9 +44,9 @@ extension Resolver {
         case .target(let path): content = target(path, sites)
         case .service(let site?, let label, let subdomain):
             content = service(label, subdomain: subdomain, at: TreeName.stripped(name, 2), in: site, sites)
-        case .service(nil, _, _):
+        case .service(nil, let label, _):
             let base: [UInt8] = TreeName.stripped(name, 1)
-            let isLoaded: Bool = sites.peers.values.allSatisfy { $0.copy != nil }
+            let isLoaded: Bool = sites.peers.values.allSatisfy { !$0.lacks(label) }
             let exists: Bool = node(of: base) != nil || isAboveRemoteNames(base)
             content = SiteContent(instances: exists ? .below : isLoaded ? .missing : .notLoaded)
         }
@@ -87,7 +87,7 @@ extension Resolver {
         }
         guard let peer = sites.peers[site] else { return nil }
         guard let (name, service) = peer.copy?.service(withLabel: label), service.healthyCounts[subdomain] != nil else {
-            return SiteContent(instances: peer.copy == nil ? .notLoaded : .missing)
+            return SiteContent(instances: peer.lacks(label) ? .notLoaded : .missing)
         }
         return SiteContent(
             instances: .remote(site: site, service: name, service, subdomain: subdomain), scope: ChangeScope(label))
@@ -97,8 +97,8 @@ extension Resolver {
         guard let site = path.first else { return SiteContent(instances: .below) }
         guard let peer = sites.peers[site], path.count <= 3 else { return nil }
         guard path.count > 1 else { return SiteContent(instances: .below) }
-        guard let (name, service) = peer.copy?.service(withLabel: path[1]) else {
-            return SiteContent(instances: peer.copy == nil ? .notLoaded : .missing)
+        guard let (name, service) = peer.copy?.service(withLabel: path[1]), !service.isOmitted else {
+            return SiteContent(instances: peer.lacks(path[1]) ? .notLoaded : .missing)
         }
         guard path.count > 2 else { return SiteContent(instances: .below) }
         guard let entry = service.instances[path[2]]?.entry, entry.isAnswered else {
@@ -131,7 +131,7 @@ extension Resolver {
         }
         // Search paths and wildcards produce other names with this first label, such as `web.example.com.DOMAIN`.
         if local.isEmpty, labels.count > 2 || coveringWildcard(name) != nil { return nil }
-        let isUnknown: Bool = local.isEmpty && failover.skipped.contains { $0.reason == .notLoaded }
+        let isUnknown: Bool = local.isEmpty && failover.skipped.contains { [.notLoaded, .omitted].contains($0.reason) }
         return SiteContent(instances: isUnknown ? .notLoaded : .missing, failover: failover)
     }
 }

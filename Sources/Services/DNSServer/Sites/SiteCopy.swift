@@ -5,9 +5,25 @@ package import RegistryStore
 /// A *subdomain* is the text between a service's label and the domain in one of its names, such as a tag. It is empty
 /// for `SERVICE.DOMAIN`.
 package struct SiteCopy: Sendable {
-    struct Instance: Sendable {
-        let entry: Entry
+    package struct Instance: Sendable {
+        /// Its `storedValue` is what `ExportDetails` has written. Its revisions are the Unix milliseconds at which this
+        /// node received the instance and its last change.
+        package let entry: Entry
         let subdomains: [String]
+        /// Whether the policy in its own site returns only the best priority.
+        let hasFailover: Bool
+
+        package init(entry: Entry, subdomains: [String], hasFailover: Bool) {
+            self.entry = entry
+            self.subdomains = subdomains
+            self.hasFailover = hasFailover
+        }
+
+        /// Ignores the revisions.
+        package func hasSameContent(as other: Instance) -> Bool {
+            entry.registration == other.entry.registration && entry.storedValue == other.entry.storedValue
+                && subdomains == other.subdomains && hasFailover == other.hasFailover
+        }
 
         /// Includes the table slots that it may need.
         var bytes: Int { subdomains.reduce(entry.cost + 160) { $0 + 96 + $1.utf8.count } }
@@ -18,27 +34,56 @@ package struct SiteCopy: Sendable {
         fileprivate(set) var instances: [String: Instance] = [:]
         /// By subdomain. There are no zeros.
         fileprivate(set) var healthyCounts: [String: Int] = [:]
+        /// Whether it did not fit in memory, so that its instances are unknown.
+        fileprivate(set) var isOmitted: Bool = false
     }
 
     private static let serviceBytes: Int = 384
+    private static let omittedServiceBytes: Int = 128
 
     private(set) var services = ServiceTable<Service>()
     /// The numbers of healthy instances of all services at and below each subdomain.
     private(set) var subdomainCounts: [String: Int] = [:]
     package private(set) var instanceCount: Int = 0
-    private var instanceBytes: Int = 0
+    /// The lowercased services that did not fit, in the order in which they were omitted.
+    package private(set) var omittedServices: [String] = []
+    private var contentBytes: Int = 0
 
     package init() {}
 
     /// The estimated memory use.
-    package var bytes: Int { instanceBytes + services.values.count * Self.serviceBytes }
+    package var bytes: Int { contentBytes + (services.values.count - omittedServices.count) * Self.serviceBytes }
+
+    /// The lowercased names of the services that have instances, and the memory use of those. O(instances).
+    package var serviceSizes: [(service: String, bytes: Int)] {
+        services.values.compactMap { name, service in
+            service.isOmitted ? nil : (name, service.instances.values.reduce(0) { $0 + $1.bytes })
+        }
+    }
+
+    package var entries: [Entry] { services.values.values.flatMap { $0.instances.values.map(\.entry) } }
+
+    package func entries(of service: String) -> [Entry] {
+        services.values[service.lowercased()]?.instances.values.map(\.entry) ?? []
+    }
+
+    package func instance(id: String, of service: String) -> Instance? {
+        services.values[service.lowercased()]?.instances[TreeLabel.uniqueHost(id)]
+    }
+
+    package func omits(_ service: String) -> Bool { services.values[service.lowercased()]?.isOmitted == true }
+
+    /// Frees the instances of one of the `serviceSizes`. It must not be changed afterwards.
+    package mutating func omit(_ service: String) {
+        for id in entries(of: service).compactMap(\.indexedID) { remove(id: id, of: service) }
+        services.update(service) { $0 = Service(isOmitted: true) }
+        omittedServices.append(service)
+        contentBytes += Self.omittedServiceBytes + service.utf8.count
+    }
 
     /// Adds or replaces an instance.
-    package mutating func put(_ registration: Registration, subdomains: [String]) {
-        guard let attributes = registration.instance else { return }
-        var limited: Registration = registration
-        if !(1...PeerSites.maxTTL).contains(limited.ttl) { limited.ttl = PeerSites.maxTTL }
-        let instance = Instance(entry: Entry(detached: limited), subdomains: subdomains)
+    package mutating func put(_ instance: Instance) {
+        guard let attributes = instance.entry.instance else { return }
         replace(id: attributes.id, of: attributes.service, by: instance)
     }
 
@@ -56,7 +101,7 @@ package struct SiteCopy: Sendable {
         }
         for case (let instance?, let sign) in changes {
             instanceCount += sign
-            instanceBytes += sign * instance.bytes
+            contentBytes += sign * instance.bytes
             for subdomain in instance.subdomains where instance.entry.isAnswered {
                 let labels: [Substring] = subdomain.split(separator: ".")
                 for start in 0...labels.count { subdomainCounts.add(sign, to: labels[start...].joined(separator: ".")) }

@@ -6,6 +6,7 @@ struct SiteFailover {
     enum Reason: String {
         case notFollowed = "is not a --peer-site of this node"
         case notLoaded = "has not been copied yet"
+        case omitted = "exports the service, but it does not fit in this node's memory"
         case expired = "has been out of contact for longer than --peer-site-max-stale"
         case noInstance = "exports no healthy instance for this name"
     }
@@ -21,6 +22,8 @@ struct SiteFailover {
                 skipped.append((site, peers[site] == nil ? .notFollowed : .expired))
             } else if let found = peers[site]?.copy?.services.values[service], found.healthyCounts[subdomain] != nil {
                 chosen = (site, found)
+            } else if peers[site]?.copy?.omits(service) == true {
+                skipped.append((site, .omitted))
             } else {
                 skipped.append((site, peers[site]?.copy == nil ? .notLoaded : .noInstance))
             }
