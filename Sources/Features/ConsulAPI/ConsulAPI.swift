@@ -78,7 +78,8 @@ package struct ConsulAPI: Sendable {
         }
         sessions = SessionMonitor(keys: keys, agent: agent, membership: self.membership)
         targetPolicy = running.scheduler.policy
-        inventory = AgentInventory(registry: registry, index: index, node: agent.node, clock: clock)
+        inventory = AgentInventory(
+            registry: registry, index: index, node: agent.node, address: agent.address, clock: clock)
         checks = AgentChecks(changes: changes, inventory: inventory, running: running)
         recovery = AgentRecovery(changes: changes, inventory: inventory, membership: self.membership)
         self.dialect = ConsulDialect(base: dialect, requiresTokens: requiresTokens)

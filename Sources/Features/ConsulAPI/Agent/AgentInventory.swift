@@ -32,6 +32,8 @@ final class AgentInventory: Sendable {
         var holders: [CheckName: [CheckHolder]] = [:]
         var fileContent: [RecordKey: FileContent] = [:]
         var overwrittenSince: [RecordKey: Int64] = [:]
+        var misplacedSince: [RecordKey: Int64] = [:]
+        var hasLoaded: Bool = false
         var catalog = CatalogIndex()
         /// The records of all other nodes, by node name.
         var remote: [String: RecordKeySet] = [:]
@@ -51,14 +53,16 @@ final class AgentInventory: Sendable {
     private let registry: Registry
     private let index: ChangeIndex
     private let node: String
+    private let address: String
     private let clock: RegistryClock
     private let state: Mutex<State>
 
     /// Call this before the node joins its cluster, so that it sees what the data directory contained.
-    init(registry: Registry, index: ChangeIndex, node: String, clock: RegistryClock) {
+    init(registry: Registry, index: ChangeIndex, node: String, address: String, clock: RegistryClock) {
         self.registry = registry
         self.index = index
         self.node = node
+        self.address = address
         let formerNode = registry.formerNode.flatMap { $0 == node ? nil : $0 }
         self.clock = clock
         state = Mutex(State(initial: registry.snapshot(), formerNode: formerNode))
@@ -112,6 +116,16 @@ final class AgentInventory: Sendable {
 
     /// The services that a catalog write has overwritten, and when this node noticed, in monotonic milliseconds.
     var overwrittenSince: [RecordKey: Int64] { state.withLock { $0.overwrittenSince } }
+
+    /// The same for the services that still use the address that this agent had before it restarted. The first call
+    /// ends the search for them, so the registry must be loaded.
+    func misplacedSince() -> [RecordKey: Int64] {
+        if state.withLock({ !$0.hasLoaded }) { refresh() }
+        return state.withLock { state in
+            state.hasLoaded = true
+            return state.misplacedSince
+        }
+    }
 
     var fileContent: [RecordKey: FileContent] { state.withLock { $0.fileContent } }
 
@@ -235,6 +249,14 @@ final class AgentInventory: Sendable {
             state.overwrittenSince[key] = nil
         } else if state.overwrittenSince[key] == nil {
             state.overwrittenSince[key] = clock.monotonicMilliseconds()
+        }
+        if let service, let entry, service.isOfAgent, service.address.isEmpty, service.nodeAddress != address,
+            entry.storedValue == nil
+        {
+            // A later write is from another node with this name, which would move the service back.
+            if !state.hasLoaded { state.misplacedSince[key] = clock.monotonicMilliseconds() }
+        } else {
+            state.misplacedSince[key] = nil
         }
         let ids = checks.map(\.id)
         state.local[key] = entry.map { ($0, ids) }

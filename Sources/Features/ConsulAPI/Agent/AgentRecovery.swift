@@ -56,6 +56,20 @@ struct AgentRecovery: Sendable {
         if let failure { throw failure }
     }
 
+    /// Gives this agent's new address to the services that have none of their own.
+    func moveServices() async throws(APIError) {
+        guard membership.view.isSettled, !changes.registry.completeness.has(.loading) else { return }
+        let delay: Int64 = changes.registry.isReplicating ? Self.delayMilliseconds : 0
+        var failure: APIError?
+        for (key, since) in inventory.misplacedSince() where since + delay <= changes.clock.monotonicMilliseconds() {
+            guard let entry = key.entry(in: changes.registry) else { continue }
+            do throws(APIError) { try await changes.move(service: entry, to: changes.agent.address) } catch {
+                failure = error
+            }
+        }
+        if let failure { throw failure }
+    }
+
     private func recover(_ key: RecordKey, _ last: Entry, isRenamed: Bool) async throws(APIError) {
         let current = key.entry(in: changes.registry)
         guard current == nil ? wasRemovedForAbsence(last) && !isOutdated(last) : isRenamed else { return }

@@ -60,6 +60,7 @@ extension ConsulAPI {
         var failure = checks.retryFailedWrites()
         do throws(APIError) { try await recovery.step() } catch { failure = error }
         do throws(APIError) { try await recovery.adoptions.reviewAll() } catch { failure = error }
+        do throws(APIError) { try await recovery.moveServices() } catch { failure = error }
         do throws(APIError) { try await resyncServices() } catch { failure = error }
         do throws(APIError) { try await failures.step() } catch { failure = error }
         return failure

@@ -79,15 +79,21 @@ extension ConsulChanges {
     private func moveServices(ofNode name: String, to address: String, in namespace: Namespace) async throws(APIError) {
         for listed in ServiceRecord.entries(onNode: name, of: namespace, in: registry)
         where ServiceRecord.hasNoAddress(listed) {
-            try await applyWithRetry {
-                guard let entry = registry.entry(namespace: namespace, key: listed.key),
-                    let known = ServiceRecord(consul: entry), known.nodeAddress != address
-                else { return [] }
-                var record = known
-                record.nodeAddress = address
-                return registrationIntents(record, over: entry, known, heartbeats: [], rewriting: entry, in: namespace)
-            }
+            try await move(service: listed, to: address)
             await Task.yield()
+        }
+    }
+
+    /// Gives a service the new address of its node.
+    func move(service listed: Entry, to address: String) async throws(APIError) {
+        let namespace: Namespace = listed.namespace
+        try await applyWithRetry {
+            guard let entry = registry.entry(namespace: namespace, key: listed.key),
+                let known = ServiceRecord(consul: entry), known.nodeAddress != address
+            else { return [] }
+            var record = known
+            record.nodeAddress = address
+            return registrationIntents(record, over: entry, known, heartbeats: [], rewriting: entry, in: namespace)
         }
     }
 
