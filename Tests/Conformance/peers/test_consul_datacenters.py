@@ -98,6 +98,15 @@ class DatacenterTest(DifferentialTest):
         self.assertEqual(self.read("catalog/services", "", ["body.consul"]).regdns, {"Chat room": [], "mail": ["Live"]})
         self.assertEqual(self.read("catalog/services", "node-meta=rack:r1").regdns, {"mail": []})
 
+    def test_checks_by_state(self):
+        self.mail()
+        # Only the nodes of exported instances are known.
+        self.write("agent/service/register", {"Name": "web"})
+        for state in ("any", "passing", "warning", "critical"):
+            self.assertTrue(self.read(f"health/state/{state}").regdns)
+        self.read("health/state/any", "node-meta=rack:r2")
+        self.read("health/state/")
+
     def test_a_service_of_an_agent(self):
         for path, body, passing in (
             ("service/register", {"Name": "mail", "Address": "10.1.0.1", "Port": 25, "Check": {"TTL": "1h"}}, 0),

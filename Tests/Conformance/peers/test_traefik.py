@@ -52,7 +52,14 @@ class TraefikTest(ServerTest):
 
     def test_catalog(self):
         server = self.server()
+        self.check_catalog(server, f"endpoint.address={server.http}")
 
+    def test_catalog_of_a_peer_site(self):
+        west = self.server("--site", "west", "--export", "*")
+        east = self.server("--site", "east", "--peer-site", f"west=http://{west.http}")
+        self.check_catalog(west, f"endpoint.address={east.http}", "endpoint.datacenter=west")
+
+    def check_catalog(self, server, *endpoint):
         def register(name):
             service = {"ID": name, "Name": "web", "Port": self.backend(name)}
             tags = ["traefik.enable=true", "traefik.http.routers.web.rule=Host(`web.test`)"]
@@ -61,7 +68,7 @@ class TraefikTest(ServerTest):
 
         register("a")
         # With `watch`, Traefik does not poll, so only blocking queries can deliver the changes.
-        options = (f"endpoint.address={server.http}", "watch=true", "refreshInterval=1h", "exposedByDefault=false")
+        options = (*endpoint, "watch=true", "refreshInterval=1h", "exposedByDefault=false")
         self.start_traefik(*(f"--providers.consulCatalog.{option}" for option in options))
         self.wait_for_backends("web.test", "a")
         register("b")

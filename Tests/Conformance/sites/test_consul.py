@@ -106,7 +106,7 @@ class ConsulReads(SiteTest):
         node = {"Node": "box", "Address": "10.1.0.1"}
         for request in (
             ("GET", "/v1/catalog/nodes?dc=west"),
-            ("GET", "/v1/health/state/any?dc=west"),
+            ("GET", "/v1/health/node/box?dc=west"),
             ("PUT", "/v1/kv/a?dc=west", "1"),
             ("PUT", "/v1/catalog/register?dc=west", node),
             ("PUT", "/v1/catalog/register", {**node, "Datacenter": "west"}),

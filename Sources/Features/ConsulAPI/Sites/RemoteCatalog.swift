@@ -12,6 +12,7 @@ struct RemoteCatalog {
         case service = "/v1/catalog/service/{name...}"
         case health = "/v1/health/service/{name...}"
         case checks = "/v1/health/checks/{name...}"
+        case state = "/v1/health/state/{name...}"
     }
 
     let site: String
@@ -22,14 +23,17 @@ struct RemoteCatalog {
     static func unsupported(in site: String) -> APIError {
         APIError(
             .badRequest, "Not supported for a remote datacenter",
-            detail: "\"\(site)\" is a peer site, for which only catalog/services, catalog/service, health/service and "
-                + "health/checks can be read; send this request to a node of that site")
+            detail:
+                "\"\(site)\" is a peer site, of which only services and their checks can be read; send this request "
+                + "to a node of that site")
     }
 
     func respond(to request: ConsulRequest, at pattern: String) async throws(APIError) -> HTTPResponse {
         guard let read = Read(rawValue: pattern) else { throw Self.unsupported(in: site) }
-        let service: String? = read == .services ? nil : request.name.lowercased()
-        guard service != "" else { throw APIError(.badRequest, "Missing service name", detail: "") }
+        if read != .services, request.name.isEmpty {
+            throw APIError(.badRequest, read == .state ? "Missing check state" : "Missing service name", detail: "")
+        }
+        let service: String? = read == .services || read == .state ? nil : request.name.lowercased()
         func itemCount() -> Int {
             sites.peers[site]?.copy.map { service.map($0.entries(of:))?.count ?? $0.instanceCount } ?? 0
         }
@@ -54,16 +58,31 @@ struct RemoteCatalog {
     {
         guard let peer = sites.peers[site], let copy = peer.copy else { throw unavailable("this node has no copy yet") }
         guard !peer.isExpired else { throw unavailable("no contact for longer than --peer-site-max-stale") }
-        guard let service else { return try services(of: copy, request) }
-        guard !copy.omits(service) else { throw unavailable("the service does not fit in this node's memory") }
-        let instances: AnySequence<CatalogInstance> = instances(copy.entries(of: service), request)
+        // Clients would drop the services that are missing from a list.
+        if service.map(copy.omits) ?? !copy.omittedServices.isEmpty {
+            throw unavailable("its exports do not fit in this node's memory")
+        }
+        let entries: [Entry] = service.map(copy.entries) ?? copy.entries
         let tags: [String] = request.values("tag")
-        let needsPassing: Bool = try read == .health ? request.boolean("passing") ?? false : false
-        let selected = instances.lazy.filter { $0.has(tags: tags) && (!needsPassing || $0.isPassing) }
         switch read {
-        case .health: return try .consul(list: selected.map { $0.health(site) }, .healthService, request)
-        case .checks: return try .consul(list: Self.checksByNode(of: instances), .check, request)
-        default: return try .consul(list: selected.map { $0.listed(site) }, .catalogService, request)
+        case .services: return try services(of: entries, request)
+        case .service:
+            let selected = instances(entries, request).lazy.filter { $0.has(tags: tags) }
+            return try .consul(list: selected.map { $0.listed(site) }, .catalogService, request)
+        case .health:
+            let needsPassing: Bool = try request.boolean("passing") ?? false
+            let selected = instances(entries, request).lazy.filter {
+                $0.has(tags: tags) && (!needsPassing || $0.isPassing)
+            }
+            return try .consul(list: selected.map { $0.health(site) }, .healthService, request)
+        case .checks, .state:
+            let state: String = read == .state ? request.name : "any"
+            let checks = Self.groupedByNode(instances(entries, request)).lazy.flatMap { group in
+                CatalogInstance.checks(of: group, andOf: read == .state ? group.first?.node : nil) {
+                    state == "any" || $0.status.rawValue == state
+                }
+            }
+            return try .consul(list: checks, .check, request)
         }
     }
 
@@ -73,28 +92,25 @@ struct RemoteCatalog {
     }
 
     /// Decodes one node's instances at a time.
-    private static func checksByNode(of instances: AnySequence<CatalogInstance>) -> some Sequence<Rendering> {
+    private static func groupedByNode(_ instances: AnySequence<CatalogInstance>) -> some Sequence<[CatalogInstance]> {
         let iterator: AnyIterator<CatalogInstance> = instances.makeIterator()
-        let lists = sequence(state: iterator.next()) { next -> [Rendering]? in
+        return sequence(state: iterator.next()) { next -> [CatalogInstance]? in
             guard let node = next?.node.name.foldedCase else { return nil }
             var onNode: [CatalogInstance] = []
             while let instance = next, instance.node.name.foldedCase == node {
                 onNode.append(instance)
                 next = iterator.next()
             }
-            return CatalogInstance.checks(of: onNode, andOf: nil)
+            return onNode
         }
-        return lists.joined()
     }
 
-    private func services(of copy: SiteCopy, _ request: ConsulRequest) throws(APIError) -> HTTPResponse {
-        // Clients would drop the services that are missing from the list.
-        guard copy.omittedServices.isEmpty else { throw unavailable("some services do not fit in this node's memory") }
+    private func services(of entries: [Entry], _ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         guard request.nodeMeta.isEmpty, !request.hasFilter else {
-            return try ServiceList(of: instances(copy.entries, request), in: site, matching: request).response(request)
+            return try ServiceList(of: instances(entries, request), in: site, matching: request).response(request)
         }
         var tags: [String: Set<String>] = [:]
-        for entry in copy.entries {
+        for entry in entries {
             tags[entry.indexedService ?? "", default: []].formUnion(entry.instance?.tags ?? [])
         }
         return try ServiceList(services: tags.map { ($0, $1.sorted()) }.sorted { $0.name < $1.name }).response(request)
