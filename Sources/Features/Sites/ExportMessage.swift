@@ -8,13 +8,16 @@ enum ExportMessage: Equatable, Sendable {
     case put(ExportedInstance)
     case remove(ExportedInstance.Key)
     /// The preceding messages take effect together. It also shows that an idle stream is alive.
-    case commit
+    /// It has the milliseconds from the start of the stream until their data was read.
+    case commit(elapsed: Int64?)
 
     static let path: String = "/api/v1/site/exports"
     /// The query parameter with which a follower accepts a node that is cut off from its cluster or its store.
     static let allowIsolated: String = "allow_isolated"
     /// The longest time between two commits.
     static let commitInterval: Duration = .seconds(1)
+    /// A node whose last commit is this old is frozen, cut off, or behind a link that is too slow.
+    static let maxDelay: Duration = commitInterval * 3
     static let maxBytes: Int = 1 << 20
 
     /// Returns nil for a type that a later release has added.
@@ -26,7 +29,9 @@ enum ExportMessage: Equatable, Sendable {
         let key = ExportedInstance.Key(service: json.text("service"), id: json.text("id"))
         switch json.text("type") {
         case "snapshot": self = .snapshot(site: json.text("site"))
-        case "commit": self = .commit
+        case "commit":
+            // The range is limited, so that sums of times cannot overflow.
+            self = .commit(elapsed: json.member("elapsed_ms")?.int64Value.map { min(max(0, $0), 1 << 48) })
         case "put" where !key.service.isEmpty && !key.id.isEmpty:
             guard let instance = ExportedInstance(key, json) else { throw invalid }
             self = .put(instance)
@@ -52,7 +57,9 @@ enum ExportMessage: Equatable, Sendable {
             begin("put", instance.key)
             instance.write(into: &json)
         case .remove(let key): begin("remove", key)
-        case .commit: begin("commit")
+        case .commit(let elapsed):
+            begin("commit")
+            if let elapsed { json.member("elapsed_ms", elapsed) }
         }
         json.endObject()
         json.endLine()

@@ -4,6 +4,7 @@ import http.client
 import http.server
 import json
 import threading
+import time
 
 from linked import SiteTest, add, ask, peer, policy, report, result, until
 from servers import wait_for
@@ -56,7 +57,7 @@ class Links(SiteTest):
     def test_a_cut_link(self):
         link = self.link(self.site("west"))
         add(link.node, "10.2.0.1", instance_id="w")
-        nodes = [self.site("east", "--peer-site-max-stale", time, west=[link]) for time in ("1h", "1s")]
+        nodes = [self.site("east", "--peer-site-max-stale", limit, west=[link]) for limit in ("1h", "1s")]
         for node in nodes:
             policy(node, "west")
             until(node, "web", "10.2.0.1")
@@ -70,6 +71,25 @@ class Links(SiteTest):
         link.is_cut = False
         for node in nodes:
             until(node, "web", "10.2.0.2")
+
+    def test_a_queue_on_the_link_counts_as_lag(self):
+        link = self.link(self.site("west"))
+        add(link.node, "10.2.0.1")
+        east = self.site("east", "--peer-site-max-stale", "5s", west=[link])
+        policy(east, "west")
+        until(east, "web", "10.2.0.1")
+        start = time.monotonic()
+
+        def has_expired():
+            # The delay grows slowly enough that the link is never silent.
+            link.delay = (time.monotonic() - start) / 2
+            return peer(east)["state"] == "expired"
+
+        wait_for(has_expired, "the copy is too old", 40)
+        self.assertIn("arrive late", peer(east)["problem"])
+        link.delay = 0
+        wait_for(lambda: peer(east)["state"] == "connected", "it has caught up", 40)
+        self.expect(east, "web", "10.2.0.1")
 
     def test_unsuitable_nodes_are_skipped(self):
         alone = ("--gossip", "127.0.0.1:0", "--join", self.link().http, "--join-timeout", "1s")
@@ -145,7 +165,7 @@ class Links(SiteTest):
         checks = [check, {**check, "CheckID": "d", "ServiceID": "web"}]
         west.call("PUT", "/v1/catalog/register", {**box, "Checks": checks})
         leased = west.register("web2", "10.2.0.2:80", ttl=300)
-        stream = map(json.loads, self.open_stream(west))
+        stream = (COMMIT if b'"commit"' in line else json.loads(line) for line in self.open_stream(west))
         self.assertNotIn("s3cret", str(list(iter(stream.__next__, COMMIT))))
         add(west, "10.2.0.3", "db")
         west.call("PUT", "/v1/kv/web", "value")

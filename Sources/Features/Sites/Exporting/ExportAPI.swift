@@ -1,4 +1,5 @@
 import APISupport
+import Basics
 import DNSServer
 import FeatureAPI
 import HTTPServer
@@ -71,8 +72,9 @@ final class ExportAPI: ServerPart {
             body: .stream { [self] send in
                 openStreams.add(1, ordering: .relaxed)
                 defer { openStreams.subtract(1, ordering: .relaxed) }
+                let start: ContinuousClock.Instant = .now
                 while !Task.isCancelled {
-                    try await export(site) { chunk in
+                    try await export(site, since: start) { chunk in
                         try self.checkState(allowsIsolated: allowsIsolated)
                         try await send(chunk)
                     }
@@ -82,25 +84,30 @@ final class ExportAPI: ServerPart {
     }
 
     /// Sends a snapshot and then the changes. Returns when a new snapshot is needed.
-    private func export(_ site: String, through send: HTTPResponse.Send) async throws {
+    private func export(_ site: String, since start: ContinuousClock.Instant, through send: HTTPResponse.Send)
+        async throws
+    {
         var settings: (patterns: [String], version: UInt64) { (patterns.withLock { $0 }, view.configurationCount) }
         let initial: (patterns: [String], version: UInt64) = settings
         var cursor = ExportCursor(registry: registry, view: view, patterns: initial.patterns, details: makeDetails())
-        try await commit(cursor.snapshot(), after: .snapshot(site: site), through: send)
+        try await commit(cursor.snapshot(), after: .snapshot(site: site), since: start, through: send)
         var deadline: ContinuousClock.Instant = .now + ExportMessage.commitInterval
         while true {
             try await Task.sleep(for: Self.pause)
             await waitForChange(after: cursor.revision, until: deadline)
             guard settings == initial, let messages = cursor.advance() else { return }
             guard !messages.isEmpty || deadline <= .now else { continue }
-            try await commit(messages, through: send)
+            try await commit(messages, since: start, through: send)
             deadline = .now + ExportMessage.commitInterval
         }
     }
 
     private func commit(
-        _ messages: some Sequence<ExportMessage>, after first: ExportMessage? = nil, through send: HTTPResponse.Send
+        _ messages: some Sequence<ExportMessage>, after first: ExportMessage? = nil,
+        since start: ContinuousClock.Instant,
+        through send: HTTPResponse.Send
     ) async throws {
+        let elapsed: Int64 = start.duration(to: .now).wholeMilliseconds
         var json = JSONWriter()
         func flush() async throws {
             sentBytes.add(json.count, ordering: .relaxed)
@@ -111,7 +118,7 @@ final class ExportAPI: ServerPart {
             message.write(into: &json)
             if json.count >= Self.chunkBytes { try await flush() }
         }
-        ExportMessage.commit.write(into: &json)
+        ExportMessage.commit(elapsed: elapsed).write(into: &json)
         try await flush()
     }
 

@@ -11,8 +11,7 @@ struct PeerLink: Sendable {
     private let server: RegistryAddresses.Server
     private let token: SecretFile?
 
-    /// A node that misses this many commits is frozen or cut off.
-    private static let timeout: Duration = ExportMessage.commitInterval * 3
+    private static let timeout: Duration = ExportMessage.maxDelay
 
     init(_ server: RegistryAddresses.Server, of peer: PeerConfiguration) {
         self.server = server

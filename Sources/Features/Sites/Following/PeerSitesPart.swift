@@ -23,7 +23,9 @@ struct PeerSitesPart: Service, ServerPart {
         // The other half holds a new copy while the old one is still served.
         let bytes: Int = context.memory.bytes(for: .siteCopies) / 2
         followers = configuration.peers.map {
-            SiteFollower($0, maxBytes: bytes / configuration.peers.count, view: view, logger: logger)
+            SiteFollower(
+                $0, maxBytes: bytes / configuration.peers.count, maxStale: configuration.maxStale, view: view,
+                logger: logger)
         }
         self.configuration = configuration
         self.view = view
@@ -43,7 +45,7 @@ struct PeerSitesPart: Service, ServerPart {
                     }
                 }
                 while (try? await Task.sleep(for: Self.expiryInterval)) != nil {
-                    for follower in followers { follower.expire(after: configuration.maxStale) }
+                    for follower in followers { follower.checkAge() }
                 }
             }
         }

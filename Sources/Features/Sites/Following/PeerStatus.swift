@@ -9,7 +9,7 @@ struct PeerStatus: Sendable {
         case connected
         /// The only nodes that respond are cut off from their cluster or their store, and one of them is followed.
         case degraded
-        /// The copy receives no changes.
+        /// The copy receives no changes, or receives them late.
         case stale
         /// The copy is too old to be a failover target.
         case expired
@@ -17,11 +17,13 @@ struct PeerStatus: Sendable {
 
     let site: String
     let maxBytes: Int
-    /// The time of the last commit, or else of the start.
+    /// When the last commit was written, or else the start.
     var contactAt: Int64
     /// The node that is being followed.
     var url: String?
     var isIsolated: Bool = false
+    /// Whether the last commit of that node is too old.
+    var isBehind: Bool = false
     var isExpired: Bool = false
     /// Why each URL has failed since a healthy node was followed, by its position.
     var problems: [Int: String] = [:]
@@ -31,12 +33,23 @@ struct PeerStatus: Sendable {
     var connections: Int = 0
 
     var state: State {
-        guard url == nil else { return isIsolated ? .degraded : .connected }
+        if isCurrent { return isIsolated ? .degraded : .connected }
         return connections == 0 ? .connecting : isExpired ? .expired : .stale
     }
 
+    var isCurrent: Bool { url != nil && !isBehind }
+
+    /// Updates what depends on the age of the copy.
+    mutating func age(to now: Int64, maxStale: Duration) {
+        let age: Duration = .milliseconds(now - contactAt)
+        isBehind = age > ExportMessage.maxDelay
+        isExpired = !isCurrent && age >= maxStale
+    }
+
     var problem: String? {
-        let all: [String] = problems.sorted { $0.key < $1.key }.map(\.value) + (memoryProblem.map { [$0] } ?? [])
+        let delay: String? = isBehind ? url.map { "the changes from \($0) arrive late" } : nil
+        let all: [String] =
+            problems.sorted { $0.key < $1.key }.map(\.value) + [delay, memoryProblem].compactMap(\.self)
         return all.isEmpty ? nil : all.joined(separator: "; ")
     }
 

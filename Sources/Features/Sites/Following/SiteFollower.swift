@@ -15,15 +15,17 @@ final class SiteFollower: Sendable {
     private let site: String
     private let links: [PeerLink]
     let maxBytes: Int
+    private let maxStale: Duration
     private let view: DNSView
     private let logger: Logger
     /// Also held while the view is updated, so that both agree.
     private let state: Mutex<PeerStatus>
 
-    init(_ peer: PeerConfiguration, maxBytes: Int, view: DNSView, logger: Logger) {
+    init(_ peer: PeerConfiguration, maxBytes: Int, maxStale: Duration, view: DNSView, logger: Logger) {
         site = peer.name
         links = peer.servers.map { PeerLink($0, of: peer) }
         self.maxBytes = maxBytes
+        self.maxStale = maxStale
         self.view = view
         self.logger = logger
         state = Mutex(PeerStatus(site: peer.name, maxBytes: maxBytes, contactAt: view.clock.monotonicMilliseconds()))
@@ -85,35 +87,43 @@ final class SiteFollower: Sendable {
         var builder = CopyBuilder(site: site, maxBytes: maxBytes, previous: view.copy(ofSite: site)) { [view, site] in
             Set(view.siteFailovers.filter { $0.value.contains(site) }.keys)
         }
+        var clock = StreamClock()
         return await link.read(allowsIsolated: allowsIsolated) { message in
+            clock.start(at: now)
             guard let commit = try builder.apply(message, now: view.clock.unixMilliseconds()) else { return }
-            publish(commit, from: link, isIsolated: allowsIsolated)
+            var time: Int64 = now
+            if case .commit(let elapsed?) = message { time = clock.time(ofElapsed: elapsed, arrivingAt: time) }
+            publish(commit, writtenAt: time, from: link, isIsolated: allowsIsolated)
             if now >= nextSnapshotAt, builder.wantsSnapshot { throw Self.snapshotWanted }
         }
     }
 
-    /// Stops using the site for failover if it has been disconnected for too long.
-    func expire(after maxStale: Duration) {
+    /// Marks a copy that has become too old.
+    func checkAge() { update { _ in } }
+
+    /// Changes the status, and passes its effects and those of a commit on to the view.
+    private func update(with commit: CopyBuilder.Commit? = nil, _ change: (inout PeerStatus) -> Void) {
         state.withLock { status in
-            guard !status.isExpired, status.url == nil, now - status.contactAt >= maxStale.wholeMilliseconds else {
-                return
+            let old: PeerStatus = status
+            change(&status)
+            status.age(to: now, maxStale: maxStale)
+            var services: Set<String>? = if let commit { commit.services } else { [] }
+            if status.isExpired != old.isExpired { services = nil }
+            guard services != [] || status.state != old.state || commit != nil && status.isBehind else { return }
+            view.update(site: site, services: services) { peer in
+                if let commit { peer.copy = commit.copy }
+                peer.isConnected = status.state == .connected
+                peer.isExpired = status.isExpired
+                peer.staleSince = status.isCurrent ? nil : status.contactAt
             }
-            status.isExpired = true
-            view.update(site: site, services: nil) { $0.isExpired = true }
-            logger.warning("site \(site) is not a failover target until it reconnects (--peer-site-max-stale)")
+            guard status.isExpired, !old.isExpired else { return }
+            logger.warning("site \(site) is not a failover target until its copy is renewed (--peer-site-max-stale)")
         }
     }
 
-    private func publish(_ commit: CopyBuilder.Commit, from link: PeerLink, isIsolated: Bool) {
-        state.withLock { status in
-            status.contactAt = now
-            guard commit.services?.isEmpty != true else { return }
-            view.update(site: site, services: commit.services) { peer in
-                peer.copy = commit.copy
-                peer.isConnected = !isIsolated
-                peer.isExpired = false
-                peer.staleSince = nil
-            }
+    private func publish(_ commit: CopyBuilder.Commit, writtenAt time: Int64, from link: PeerLink, isIsolated: Bool) {
+        update(with: commit) { status in
+            status.contactAt = time
             status.instances = commit.copy.instanceCount
             status.bytes = commit.copy.bytes
             let wasWhole: Bool = exchange(&status.omittedServices, with: commit.copy.omittedServices).isEmpty
@@ -121,7 +131,6 @@ final class SiteFollower: Sendable {
             guard status.url == nil else { return }
             status.connections += 1
             status.url = link.url
-            status.isExpired = false
             status.isIsolated = isIsolated
             if !isIsolated { status.problems = [:] }
             logger.info("following site \(site) through \(isIsolated ? "the isolated node " : "")\(link.url)")
@@ -129,13 +138,8 @@ final class SiteFollower: Sendable {
     }
 
     private func disconnect(_ index: Int, because problem: String?) {
-        state.withLock { status in
-            if status.url.take() != nil {
-                view.update(site: site, services: []) { peer in
-                    peer.isConnected = false
-                    peer.staleSince = status.contactAt
-                }
-            }
+        update { status in
+            status.url = nil
             guard let problem, status.problems.updateValue(problem, forKey: index) != problem else { return }
             logger.warning("cannot follow site \(site): \(problem)")
         }

@@ -10,7 +10,7 @@ package final class PeerSites: Sendable {
         package var isExpired: Bool = false
         /// Whether the copy is receiving changes from a node that is not isolated.
         package var isConnected: Bool = false
-        /// When the site last confirmed the copy, in monotonic milliseconds. Nil while a node is followed.
+        /// When the site last confirmed the copy, in monotonic milliseconds. Nil while the copy is current.
         package var staleSince: Int64?
     }
 
