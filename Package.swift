@@ -554,7 +554,8 @@ let fuzzing = testSupport(
         "AccessControl", "BackupAPI", "Basics", "ConsulAPI", "Cryptography", "DNSHosts", "DNSServer", "DNSUpdate",
         "DNSWire", "DNSZones", "Discovery", "DockerSource", "EurekaAPI", "FileSource", "Files", "GRPC", "HTTPServer",
         "HealthChecks", "History", "JSON", "Kubernetes", "Memberlist", "Persistence", "RE2", "RESP", "RegistryStore",
-        "Replication", "SQLite", "SSDPSource", "TSIG", "XML", "YAML", "Logging", "NIOCore", "NIOEmbedded", "NIOHTTP1",
+        "Replication", "SQLite", "SSDPSource", "Sites", "TSIG", "XML", "YAML", "Logging", "NIOCore", "NIOEmbedded",
+        "NIOHTTP1",
     ],
     exclude: ["README.md", "Regressions"])
 

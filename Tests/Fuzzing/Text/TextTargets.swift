@@ -17,9 +17,11 @@ let textTargets: [any FuzzTarget] = [
     TargetGroup(
         name: "catalog-kubernetes", parsers: [.catalogFiles, .kubernetes],
         parts: [CatalogFilePart(), KubernetesListPart()]),
+    TargetGroup(name: "site-stream", parsers: [.siteStreams], parts: [SiteStreamPart()]),
 ]
 
 extension Parser {
+    fileprivate static let siteStreams = Parser("Site streams", paths: files(in: "Features/Sites", "ExportMessage"))
     fileprivate static let http1 = Parser(
         "HTTP/1",
         paths: files(
