@@ -16,6 +16,8 @@ struct ExportedInstance: Equatable, Sendable {
     let isHealthy: Bool
     let priority: Int
     let weight: Int?
+    /// Whether SRV records have a percentage in place of the weight.
+    let isWeightScaled: Bool
     /// In seconds; 0 if the instance has none of its own.
     let ttl: UInt32
     let locality: Locality?
@@ -43,7 +45,7 @@ struct ExportedInstance: Equatable, Sendable {
     private var registration: Registration {
         let attributes = InstanceAttributes(
             service: key.service, id: key.id, tags: tags, status: isHealthy ? "UP" : "DOWN", endpointType: endpointType,
-            endpoint: "")
+            endpoint: "", origin: isWeightScaled ? "site" : "amalgam8")
         var registration = Registration(
             host: host, port: port, text: text, mail: isMail, ttl: min(ttl == 0 ? .max : ttl, PeerSites.maxTTL),
             instance: attributes.replacing(locality: locality))
@@ -60,6 +62,7 @@ struct ExportedInstance: Equatable, Sendable {
         json.member("healthy", json: .bool(isHealthy))
         json.member("priority", Int64(priority))
         if let weight { json.member("weight", Int64(weight)) }
+        if isWeightScaled { json.member("scaled", json: .bool(true)) }
         if ttl > 0 { json.member("ttl", Int64(ttl)) }
         if let locality { json.member("locality", locality.description) }
         json.member("subdomains", subdomains)
@@ -83,6 +86,7 @@ extension ExportedInstance {
             key: Key(service: identity.service, id: identity.id), host: registration.host, port: registration.port,
             endpointType: entry.instance?.endpointType ?? "", isHealthy: entry.isAnswered,
             priority: configuration.defaults.priority(of: registration), weight: registration.srvWeight,
+            isWeightScaled: registration.weight != 0 && !registration.hasExplicitWeight,
             ttl: registration.ttl, locality: configuration.localities.locality(of: registration),
             subdomains: names.subdomains(of: entry), tags: identity.tags, text: registration.text,
             isMail: registration.mail)
@@ -101,6 +105,7 @@ extension ExportedInstance {
         self.init(
             key: key, host: ServiceHost(text: json.text("host")), port: port, endpointType: json.text("protocol"),
             isHealthy: isHealthy, priority: priority, weight: number("weight"),
+            isWeightScaled: json.member("scaled")?.boolValue == true,
             ttl: json.member("ttl")?.uint32Value ?? 0, locality: Locality(json.text("locality")),
             subdomains: subdomains,
             tags: json.strings("tags"), text: json.text("text"), isMail: json.member("mail")?.boolValue == true,

@@ -1,11 +1,18 @@
 """`regdns policy --site-failover`."""
 
+import json
 import urllib.request
 
 from changes.support import output, page, run
 from linked import SiteTest, add, ask, peer, policy, report, until
 
 NAMES = "web web.v1 _web._tcp a._zone.web www web.service.consul. v1.web.service.consul."
+
+
+def put_key(node, path, **value):
+    url = f"http://{node.etcd}/v2/keys/skydns/local/skydns/{path}"
+    body = f"value={json.dumps(value)}".encode()
+    urllib.request.urlopen(urllib.request.Request(url, body, method="PUT"), timeout=30).close()
 
 
 class Failover(SiteTest):
@@ -92,13 +99,22 @@ class Failover(SiteTest):
     def test_text_and_mail_records_fail_over(self):
         west = self.site("west", "--etcd", "127.0.0.1:0")
         east = self.site("east", west=[west])
-        url = f"http://{west.etcd}/v2/keys/skydns/local/skydns/smtp/1"
-        value = b'value={"host": "10.2.0.2", "text": "v=1", "mail": true}'
-        urllib.request.urlopen(urllib.request.Request(url, value, method="PUT"), timeout=30).close()
+        put_key(west, "smtp/1", host="10.2.0.2", text="v=1", mail=True)
         policy(east, "west", service="smtp")
         until(east, "smtp", "10.2.0.2")
         self.assertEqual([str(rrset[0]) for rrset in ask(east, "smtp", "TXT").answer], ['"v=1"'])
         self.expect(east, str(ask(east, "smtp", "MX").answer[0][0].exchange), "10.2.0.2")
+
+    def test_a_key_with_only_text_is_not_a_healthy_instance(self):
+        east, _ = self.east_and_west("--etcd", "127.0.0.1:0")
+        put_key(east, "web/owner", text="me")
+        local = add(east, "10.1.0.1")
+        for options in ({}, {"fail_open": 100}):
+            policy(east, "west", **options)
+            for state, expected in (("critical", "10.2.0.1"), ("passing", "10.1.0.1")):
+                report(east, local, state)
+                self.expect(east, "web", expected)
+                self.assertEqual(str(ask(east, "web", "TXT").answer[0][0]), '"me"')
 
     def test_names_that_collide(self):
         east, west = self.east_and_west(*self.zone("*.apps A 10.9.9.9\ndb A 10.9.9.8"))

@@ -68,6 +68,23 @@ class Names(SiteTest):
         self.expect(east, "west.consul. service.west.consul.", "NOERROR")
         self.expect(east, "web.service.consul. db.service.west.consul. consul.service.west.consul.", "NXDOMAIN")
 
+    def test_tagged_addresses_of_instances_with_one_host(self):
+        east, west = self.east_and_west("--consul-domain", "consul")
+        for address in ("10.2.7.1", "10.2.7.2"):
+            service = {"Name": "db", "ID": address, "TaggedAddresses": {"lan_ipv4": {"Address": address}}}
+            west.call("PUT", "/v1/agent/service/register", {**service, "Address": "10.2.0.1"})
+        until(east, "db.service.west.consul.", "10.2.7.1 10.2.7.2")
+
+    def test_weights_are_scaled_as_in_their_own_site(self):
+        east, west = self.east_and_west()
+        for weight in (1, 3):
+            service = {"Name": "db", "ID": f"d{weight}", "Weights": {"Passing": weight, "Warning": 1}}
+            west.call("PUT", "/v1/agent/service/register", {**service, "Address": f"10.2.0.{weight}"})
+            add(west, f"10.2.0.{weight}", "api", weight=weight)
+        until(east, "west._site.api", "10.2.0.1 10.2.0.3")
+        for service, weights in (("db", {25, 75}), ("api", {1, 3})):
+            self.assertEqual({record.weight for record in ask(east, f"west._site.{service}", "SRV").answer[0]}, weights)
+
     def test_responses_stay_cached_while_other_services_change(self):
         east, west = self.east_and_west()
         policy(east, "west")

@@ -19,7 +19,8 @@ extension ConsulResolver {
     ) -> LookupResult? {
         lookup.isOpenEnded = tag != nil
         let selection =
-            remoteMembers(label, tag: tag, &lookup).map { Selection(members: $0) } ?? select(label, tag: tag, &lookup)
+            remoteMembers(label, tag: tag, &lookup).map { Selection(members: Resolver.collapse($0)) }
+            ?? select(label, tag: tag, &lookup)
         let includesServers = tag == nil && peerSite == nil && label.elementsEqual("consul".utf8)
         let servers = includesServers ? domain.directory.servers : []
         guard !selection.members.isEmpty || !servers.isEmpty else {

@@ -1,4 +1,4 @@
-import RegistryStore
+package import RegistryStore
 
 /// Computes the SRV weights of the registrations that share one priority.
 ///
@@ -33,7 +33,7 @@ extension Registration {
 
     /// Whether its weight was set through the HTTP API (which the CLI uses) or in a catalog file. The origin is stored
     /// and replicated with the instance, so every node comes to the same result.
-    var hasExplicitWeight: Bool {
+    package var hasExplicitWeight: Bool {
         guard weight != 0, let origin = instance?.origin else { return false }
         return origin == "amalgam8" || origin.utf8.starts(with: "files@".utf8)
     }

@@ -8,6 +8,10 @@ extension Resolver {
 
     /// For names that select from another name's instances: returns those of a site, or nil if the local ones apply.
     func siteMembers(at name: [UInt8], _ lookup: inout Lookup) -> [NameMember]? {
+        allSiteMembers(at: name, &lookup).map(Self.collapse)
+    }
+
+    private func allSiteMembers(at name: [UInt8], _ lookup: inout Lookup) -> [NameMember]? {
         guard view.sites != nil, let content = siteContent(at: name, beside: NameLocation(node: node(of: name))) else {
             return nil
         }
@@ -16,11 +20,12 @@ extension Resolver {
     }
 
     /// The same for the labels `SERVICE[.TAG]`. Without a site, they have remote members only through failover.
+    /// Duplicates are not merged.
     package func siteMembers(ofService labels: [[UInt8]], in site: [UInt8]?, _ lookup: inout Lookup) -> [NameMember]? {
         guard view.sites != nil else { return nil }
         let prefix: [[UInt8]] = site.map { [$0, Array(SiteName.marker.utf8)] } ?? []
         let name: [UInt8]? = TreeName.make(labels: prefix + labels, under: domains.defaultDomain)
-        return name.flatMap { siteMembers(at: $0, &lookup) } ?? site.map { _ in [] }
+        return name.flatMap { allSiteMembers(at: $0, &lookup) } ?? site.map { _ in [] }
     }
 
     package func peerSite(named label: [UInt8]) -> String? {
@@ -33,7 +38,11 @@ extension Resolver {
         // A new policy invalidates only the names in the tree.
         let mayGainPolicy: Bool = location.node == nil && location.file?.zone.authority.isDomain != false
         if !location.isEmpty, location.site != nil || mayGainPolicy { lookup.dependsOnOthers = true }
-        return location.site.flatMap { members(of: $0, &lookup) }
+        guard var found = location.site.flatMap({ members(of: $0, &lookup) }) else { return nil }
+        if lookup.type == .txt, let node = location.node {
+            found += members(below: node, &lookup) { $0.registration.host == .none ? $0 : nil }
+        }
+        return Self.collapse(found)
     }
 
     /// Lets the response for a name without local data outlast changes to other services.
@@ -75,7 +84,7 @@ extension Resolver {
             } else {
                 healthy.sort { $0.label < $1.label }
             }
-            return Self.collapse(members(healthy, of: name, in: site))
+            return members(healthy, of: name, in: site)
         }
     }
 

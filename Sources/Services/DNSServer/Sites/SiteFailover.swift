@@ -32,11 +32,18 @@ struct SiteFailover {
 }
 
 extension ViewState {
+    /// A name with more members is assumed to have one with a host, so that it need not be walked.
+    private static let maxTextOnlyMembers: Int = 64
+
     /// Whether a name of a service returns a local instance other than through fail-open.
     mutating func hasHealthyInstance(of service: String, at node: NameNode?, isInSubdomain: Bool) -> Bool {
         let filter = ViewTree.MemberFilter(omitsTags: !isInSubdomain)
         guard let node, let scope = tree.scope(of: node, filter: filter), tree.memberCount(in: scope) > 0 else {
             return false
+        }
+        if tree.memberCount(in: scope) <= Self.maxTextOnlyMembers, let part = tree.members(below: node, filter: filter)
+        {
+            return part.elements.contains { $0.entry.isAnswered && $0.entry.host != ServiceHost.none }
         }
         let key = ServiceKey(tenant: Domains.defaultTenant, name: service)
         guard failing.isOpen(key) else { return true }
