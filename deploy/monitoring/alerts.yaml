@@ -226,8 +226,8 @@ groups:
         annotations:
           summary: regdns on {{ $labels.instance }} lacks services of the site {{ $labels.peer }}
           description: >-
-            They do not fit in the node's memory, so they cannot fail over to that site. Raise `--memory-limit` here,
-            or narrow `--export` there.
+            Some services of a peer site do not fit in the node's memory, so they cannot fail over to that site. Raise
+            `--memory-limit` here, or narrow `--export` there.
           runbook: docs/reference/alerts.md#regdnssitecopyfull
 
       - alert: RegdnsServiceFailedOver
