@@ -41,7 +41,21 @@ enum ExportMessage: Equatable, Sendable {
         }
     }
 
-    func write(into json: inout JSONWriter) {
+    /// Returns the line to send. One above `maxBytes` would end the stream for all services, so its instance loses
+    /// its text and details. If that is not enough, the instance is withdrawn.
+    func fittedLine() -> (bytes: [UInt8], isReduced: Bool) {
+        let whole: [UInt8] = line
+        guard whole.count > Self.maxBytes else { return (whole, false) }
+        guard case .put(var instance) = self else { return ([], true) }
+        instance.text = ""
+        var forms: [ExportMessage] = [.put(instance)]
+        instance.details = nil
+        forms += [.put(instance), .remove(instance.key)]
+        return (forms.lazy.map(\.line).first { $0.count <= Self.maxBytes } ?? [], true)
+    }
+
+    var line: [UInt8] {
+        var json = JSONWriter()
         func begin(_ type: String, _ key: ExportedInstance.Key? = nil) {
             json.beginObject()
             json.member("type", type)
@@ -63,6 +77,7 @@ enum ExportMessage: Equatable, Sendable {
         }
         json.endObject()
         json.endLine()
+        return json.takeBytes()
     }
 }
 

@@ -24,7 +24,7 @@ struct ExportedInstance: Equatable, Sendable {
     /// See `SiteCopy`.
     let subdomains: [String]
     let tags: [String]
-    let text: String
+    var text: String
     let isMail: Bool
     /// Whether the service's policy returns only the best priority.
     var hasFailover: Bool = false

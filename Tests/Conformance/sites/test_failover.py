@@ -105,6 +105,17 @@ class Failover(SiteTest):
         self.assertEqual([str(rrset[0]) for rrset in ask(east, "smtp", "TXT").answer], ['"v=1"'])
         self.expect(east, str(ask(east, "smtp", "MX").answer[0][0].exchange), "10.2.0.2")
 
+    def test_an_oversized_instance_does_not_stop_the_link(self):
+        west = self.site("west", "--etcd", "127.0.0.1:0")
+        put_key(west, "big/1", host="10.2.0.2", text="x" * 1_400_000)
+        east = self.site("east", west=[west])
+        until(east, "west._site.big", "10.2.0.2")
+        put_key(west, "big/1", host="x" * 1_400_000)
+        add(west, "10.2.0.1")
+        until(east, "west._site.web", "10.2.0.1")
+        self.expect(east, "west._site.big", "NXDOMAIN")
+        self.assertEqual(west.metric("regdns_site_oversized_instances_total"), 2)
+
     def test_a_key_with_only_text_is_not_a_healthy_instance(self):
         east, _ = self.east_and_west("--etcd", "127.0.0.1:0")
         put_key(east, "web/owner", text="me")

@@ -3,7 +3,6 @@ import Basics
 import DNSServer
 import FeatureAPI
 import HTTPServer
-import JSON
 import Metrics
 import RegistryStore
 import ServerRuntime
@@ -30,6 +29,7 @@ final class ExportAPI: ServerPart {
     private let streams = HTTPCounters()
     private let openStreams = Atomic<Int>(0)
     private let sentBytes = Atomic<Int>(0)
+    private let oversizedInstances = Atomic<Int>(0)
 
     init(
         site: String?, patterns: [String], registry: Registry, view: DNSView,
@@ -108,17 +108,18 @@ final class ExportAPI: ServerPart {
         through send: HTTPResponse.Send
     ) async throws {
         let elapsed: Int64 = start.duration(to: .now).wholeMilliseconds
-        var json = JSONWriter()
+        var chunk: [UInt8] = first?.line ?? []
         func flush() async throws {
-            sentBytes.add(json.count, ordering: .relaxed)
-            try await send(json.takeBytes())
+            sentBytes.add(chunk.count, ordering: .relaxed)
+            try await send(exchange(&chunk, with: []))
         }
-        first?.write(into: &json)
         for message in messages {
-            message.write(into: &json)
-            if json.count >= Self.chunkBytes { try await flush() }
+            let line: (bytes: [UInt8], isReduced: Bool) = message.fittedLine()
+            if line.isReduced { oversizedInstances.add(1, ordering: .relaxed) }
+            chunk += line.bytes
+            if chunk.count >= Self.chunkBytes { try await flush() }
         }
-        ExportMessage.commit(elapsed: elapsed).write(into: &json)
+        chunk += ExportMessage.commit(elapsed: elapsed).line
         try await flush()
     }
 
@@ -159,6 +160,9 @@ final class ExportAPI: ServerPart {
                 "regdns_site_followers", "Nodes of other sites that follow this one.",
                 openStreams.load(ordering: .relaxed)),
             .counter("regdns_site_sent_bytes_total", "Bytes sent to other sites.", sentBytes.load(ordering: .relaxed)),
+            .counter(
+                "regdns_site_oversized_instances_total", "Times that an instance was too large to be exported whole.",
+                oversizedInstances.load(ordering: .relaxed)),
         ]
     }
 }

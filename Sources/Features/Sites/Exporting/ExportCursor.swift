@@ -90,8 +90,6 @@ struct ExportCursor {
         else { return nil }
         instance.hasFailover = failoverServices.contains(service)
         instance.details = details?.details(of: entry, showing: results)
-        // A line that is too long would end the stream for all services.
-        if instance.details?.count ?? 0 > ExportMessage.maxBytes / 2 { instance.details = nil }
         return instance
     }
 }
