@@ -36,11 +36,19 @@ class Gossip(ChangeTest):
 
     def test_the_return_of_an_instance_that_only_others_expired_is_listed(self):
         first, second, _ = self.cluster(3, "--lease-min", "1s")
-        second.register("web", "10.0.0.1:80", instance_id="w1", ttl=5)
-        wait_for(lambda: first.instance("w1"), "the instance has arrived")
-        second.process.send_signal(signal.SIGSTOP)
-        wait_for(lambda: not first.instance("w1"), "its peers have expired it", 90)
-        second.process.send_signal(signal.SIGCONT)
+
+        def renews_before_the_expiry_arrives():
+            """The two race when the node resumes. If the expiry wins, nothing returns."""
+            second.register("web", "10.0.0.1:80", instance_id="w1", ttl=5)
+            wait_for(lambda: first.instance("w1"), "the instance has arrived")
+            second.process.send_signal(signal.SIGSTOP)
+            wait_for(lambda: not first.instance("w1"), "its peers have expired it", 90)
+            second.process.send_signal(signal.SIGCONT)
+            status = second.request("PUT", "/api/v1/instances/w1/heartbeat")[0]
+            self.assertIn(status, (200, 410))
+            return status == 200
+
+        self.assertTrue(any(renews_before_the_expiry_arrives() for _ in range(4)))
 
         def has_returned():
             second.call("PUT", "/api/v1/instances/w1/heartbeat")
