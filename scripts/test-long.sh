@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # test-long.sh: runs the tests that are too slow for every change, and writes the results to .build/long/results.md.
-# CONTRIBUTING.md describes the stages. A stage that has passed with the same sources is not run again, so the command
+# Tests/README.md describes the stages. A stage that has passed with the same sources is not run again, so the command
 # resumes after an interruption or a failure; delete .build/long to start over. $STAGES selects stages by name.
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit

@@ -95,7 +95,7 @@ struct TidyTests {
         }
         files += SourceTree.topLevelPages + ["Makefile", "Package.swift"].compactMap(SourceTree.file)
         // These two state the rule.
-        files.removeAll { ["Tests/TidyTests/TidyTests.swift", "CONTRIBUTING.md"].contains($0.path) }
+        files.removeAll { ["Tests/TidyTests/TidyTests.swift", "Tests/README.md"].contains($0.path) }
         for location in Self.locations(of: marker, in: files) { Issue.record("\(location): \(marker)") }
     }
 
