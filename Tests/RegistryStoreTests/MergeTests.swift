@@ -170,7 +170,7 @@ struct MergeTests {
         #expect(version.hlc == UInt64(Self.now.unix + 10_000) << 16)
     }
 
-    private static func leased(
+    static func leased(
         _ name: String, _ version: Version, ownerNode: String, lease: Int64 = 5, milliseconds: Int64 = 10_000
     ) -> RemoteOperation {
         var operation = operation(name, version)
@@ -244,64 +244,6 @@ struct MergeTests {
             for version in order { _ = core.merge([Self.operation("a", version)], now: Self.now) }
             let versions = core.snapshot().changes.map(\.version)
             #expect(versions == [second])
-        }
-    }
-
-    @Test("The owner of a running lease overrides a remote expiry with a rewrite, but accepts a delete")
-    func reassert() throws {
-        for kind in [OperationKind.expiry, .delete] {
-            var core = try Self.store()
-            let layout = core.layout
-            let key = layout.primaryKey(service: "s", id: "i")
-            let registration = Registration(
-                host: .ipv4(1),
-                instance: InstanceAttributes(service: "s", id: "i", endpointType: "tcp", endpoint: "0.0.0.1"))
-            let intent = Intent.put(
-                namespace: .default, key: key, value: .registration(registration), lease: .own(milliseconds: 1000))
-            let version = try core.apply([intent], now: Self.now).receipt.changes[0].version
-            var expiry = RemoteOperation(
-                namespace: .default, key: key, version: Version(hlc: version.hlc, kind: kind, origin: 1, sequence: 1),
-                value: nil)
-            let outcome = core.merge([expiry], now: Self.now)
-            if kind == .delete {
-                #expect(outcome.receipt.changes.map(\.kind) == [.delete])
-                #expect(core.leases.count == 0)
-                continue
-            }
-            #expect(outcome.receipt.changes.map(\.kind) == [.write])
-            #expect(outcome.receipt.changes[0].version > expiry.version)
-            #expect(core.leases.count == 1)
-            // Once the lease has also expired here, the expiry applies.
-            expiry.version.hlc = outcome.receipt.changes[0].version.hlc
-            expiry.version.sequence = 2
-            let late = Moment(monotonic: 2000, unix: Self.now.unix + 1000)
-            let last = core.merge([expiry], now: late).receipt.changes.map(\.kind)
-            #expect(last == [.expiry])
-        }
-    }
-
-    @Test("A node that forwarded a heartbeat overrides a remote expiry and owns the lease from that heartbeat")
-    func reassertForwarded() throws {
-        for (kind, pause) in [(OperationKind.expiry, 4000), (.expiry, 10_000), (.delete, 4000)] {
-            var core = try Self.store()
-            core.forwarding = HeartbeatQueue(maxHeartbeats: 10)
-            let version = Version(hlc: 5 << 16, kind: .write, origin: 1, sequence: 1)
-            _ = core.merge([Self.leased("a", version, ownerNode: "there")], now: Self.now)
-            let heartbeat = Moment(monotonic: Self.now.monotonic + 7000, unix: Self.now.unix + 7000)
-            _ = try core.keepAlive(LeaseID(5), in: .default, now: heartbeat)
-            #expect(core.forwarding?.waiting.count == 1)
-            let later = Moment(
-                monotonic: heartbeat.monotonic + Int64(pause), unix: heartbeat.unix + Int64(pause))
-            let end = Version(hlc: 5 << 16 | 3, kind: kind, origin: 2, sequence: 1)
-            let change = try #require(core.merge([Self.operation("a", end)], now: later).receipt.changes.first)
-            guard kind == .expiry, pause < 10_000 else {
-                #expect(change.kind == kind, "\(kind) after \(pause) ms")
-                continue
-            }
-            #expect(change.kind == .write && change.version > end)
-            let slot = try #require(core.leases.slot(of: LeaseID(5)))
-            #expect(core.leases.isOwnedLocally(slot))
-            #expect(core.leases.deadlines.deadline(slot) == heartbeat.monotonic + 10_000)
         }
     }
 

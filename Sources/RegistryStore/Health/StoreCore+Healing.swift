@@ -26,15 +26,29 @@ extension StoreCore {
             if !keepsEntry, !isSame {
                 write(corrected, .registration(value), over: current, in: index, &batch, now: now)
             }
-        } else if !isUnfounded(operation, over: current, now: now) {
+        } else if !isUnfounded(operation, over: current, now: now), !bypassesOwner(operation, of: current, now: now) {
             return false
         }
         guard let entry = index.byKey.find(operation.key) else { return true }
         let version: Version = clock.successor(.write, over: max(operation.version.hlc, entry.version.hlc))
         let source: Dot = operation.value == nil ? current.version.dot : operation.version.dot
         batch.bases[version.dot] = operation.base ?? bases.dots[source] ?? source
+        if entry.lease != nil { _ = leases.claimOwnership(entry.deadlineSlot, of: version) }
         restamp(entry, as: version, &batch)
         return true
+    }
+
+    /// Returns whether a cut-off node has expired a lease whose owner stayed in contact with this one. The owner would
+    /// write the entry again, but until that arrived, a live instance would be missing here.
+    private func bypassesOwner(_ operation: RemoteOperation, of current: Entry, now: Moment) -> Bool {
+        let slot: UInt32 = current.deadlineSlot
+        guard operation.version.kind == .expiry, operation.version.isSameClientWrite(as: current.version),
+            current.lease != nil, !leases.isOwnedLocally(slot), !leases.isSuspended(slot), !isCatchingUp(now),
+            case let owner = leases.ownerNodeName(slot), let since = seniority.byName[owner]
+        else { return false }
+        // If the owner has only just returned, this node may be the one that was cut off.
+        return seniority.hasSeen(owner, without: operation.version.origin)
+            && (since == 0 || now.monotonic - since >= Self.catchUpMilliseconds)
     }
 
     /// Returns the value to store instead of a peer's registration, or nil if that stands.

@@ -1,5 +1,7 @@
 """Exporting nodes that are cut off from their cluster or their store, but still respond."""
 
+import itertools
+import urllib.request
 from types import SimpleNamespace
 
 from linked import SiteTest, peer, result, until
@@ -20,13 +22,40 @@ class Isolation(SiteTest):
     def wait_for_state(self, node, state):
         wait_for(lambda: peer(node)["state"] == state, f"the link is {state}", 60)
 
-    def test_a_node_that_loses_its_cluster_is_left(self):
-        flags = ("--gossip-profile", "local", "--insecure", "--gossip")
+    def three_nodes(self, *flags):
+        flags = (*flags, "--gossip-profile", "local", "--insecure", "--gossip")
         first = self.site("west", *flags, "10.77.0.1:0", "--node", "n1")
         flags = ("--join", first.gossip, *flags)
         others = [self.site("west", *flags, f"10.77.0.{n}:0", "--node", f"n{n}") for n in (2, 3)]
-        move(others[0], "10.2.0.1")
         wait_for(lambda: "3 alive" in str(first.call("GET", "/healthz")), "it has joined")
+        return first, others
+
+    def test_the_expiries_of_a_returning_node_remove_no_live_instance(self):
+        first, others = self.three_nodes()
+        owners = {node.register("web", f"10.2.0.{n}:80", ttl=10): node for n, node in enumerate(others, 1)}
+
+        def renew_until(expected):
+            def has_arrived():
+                for instance_id, node in owners.items():
+                    node.call("PUT", f"/api/v1/instances/{instance_id}/heartbeat")
+                return result(first, "web") == expected
+
+            wait_for(has_arrived, f"the first node returns {expected}", 90)
+
+        renew_until("10.2.0.1 10.2.0.2")
+        streams = [urllib.request.urlopen(f"http://{node.http}/api/v1/events", timeout=30) for node in others]
+        with dropping("10.77.0.1"):
+            renew_until("NXDOMAIN")
+        renew_until("10.2.0.1 10.2.0.2")
+        move(first, "10.2.0.9")
+        for stream in streams:
+            with stream:
+                events = b"".join(itertools.takewhile(lambda line: b"10.2.0.9" not in line, stream))
+            self.assertNotIn(b"expired", events)
+
+    def test_a_node_that_loses_its_cluster_is_left(self):
+        first, others = self.three_nodes()
+        move(others[0], "10.2.0.1")
         east = self.site("east", west=[first, *others])
         until(east, "west._site.web", "10.2.0.1")
         self.assertEqual(peer(east)["url"], f"http://{first.http}")
