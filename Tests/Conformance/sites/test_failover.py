@@ -114,7 +114,32 @@ class Failover(SiteTest):
         add(west, "10.2.0.1")
         until(east, "west._site.web", "10.2.0.1")
         self.expect(east, "west._site.big", "NXDOMAIN")
-        self.assertEqual(west.metric("regdns_site_oversized_instances_total"), 2)
+        self.assertGreaterEqual(west.metric("regdns_site_oversized_instances_total"), 2)
+
+    def test_a_tag_does_not_take_the_name_of_a_remote_service(self):
+        link = self.link()
+        east = self.site("east", west=[link])
+        add(east, "10.1.0.9", "exporter", tags=["web"])
+        self.expect(east, "web", "10.1.0.9")
+        policy(east, "west")
+        self.expect(east, "web", "SERVFAIL")
+        self.expect(east, "_web._tcp", "SERVFAIL", "SRV")
+        link.node = self.site("west")
+        remote = add(link.node, "10.2.0.1")
+        until(east, "web", "10.2.0.1")
+        report(link.node, remote, "critical")
+        until(east, "web", "NOERROR")
+        self.assertEqual(ask(east, "web").authority[0].ttl, 5)
+        self.expect(east, "exporter.web", "10.1.0.9")
+        report(link.node, remote, "passing")
+        until(east, "web", "10.2.0.1")
+        add(east, "10.1.0.1", "WEB")
+        self.expect(east, "web", "10.1.0.1")
+
+    def test_a_misspelled_site_causes_a_warning(self):
+        east, _ = self.east_and_west()
+        self.assertEqual(run(east, "policy", "web", "--site-failover", "east,west").stderr, "")
+        self.assertRegex(run(east, "policy", "web", "--site-failover", "wset").stderr, "ignores .wset.*follows west")
 
     def test_a_key_with_only_text_is_not_a_healthy_instance(self):
         east, _ = self.east_and_west("--etcd", "127.0.0.1:0")

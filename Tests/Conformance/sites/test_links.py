@@ -22,7 +22,8 @@ class Script(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
         self.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n")
         try:
-            self.wfile.write("".join(json.dumps(message) + "\n" for message in self.server.messages).encode())
+            for message in self.server.messages:
+                self.wfile.write(f"{json.dumps(message)}\n".encode())
         except OSError:
             self.close_connection = True
 
@@ -40,6 +41,19 @@ class Links(SiteTest):
 
     def wait_for_problem(self, node, text):
         wait_for(lambda: text in peer(node).get("problem", ""), f"the status says '{text}'", 60)
+
+    def test_the_status_shows_a_slow_transfer(self):
+        done = threading.Event()
+        self.addCleanup(done.set)
+
+        def messages():
+            yield SNAPSHOT
+            while not done.wait(0.2):
+                yield put(1)
+
+        west = self.scripted()
+        west.messages = messages()
+        self.wait_for_problem(self.site("east", west=[west]), "is sending a new copy")
 
     def test_nothing_is_denied_before_the_first_copy(self):
         link = self.link()

@@ -101,6 +101,19 @@ struct PolicyCommand: AsyncParsableCommand {
             StandardStreams.printError(
                 "regdns: --min-local: affects only lookups that name a zone; add --prefer-local for the others")
         }
+        if !siteFailover.isEmpty { await warnIfNotFollowed(policy.failoverSites, api) }
+    }
+
+    /// A misspelled site would otherwise be noticed only in an outage. Does nothing if the status is not readable.
+    private func warnIfNotFollowed(_ sites: [String], _ api: APIClient) async {
+        guard !sites.isEmpty, let status = try? await api.status() else { return }
+        let peers: [String] = status.elements("peer_sites").map { $0.text("site") }
+        let followed: String = peers.isEmpty ? "no site" : peers.joined(separator: ", ")
+        for site in sites where site != status.member("facts")?.text("site") && !peers.contains(site) {
+            StandardStreams.printError(
+                "regdns: --site-failover: the server ignores \(PlainText.quoted(site)), because it follows "
+                    + "\(followed); correct the name, or add it to --peer-site")
+        }
     }
 
     private func list(_ api: APIClient) async throws(UserError) {

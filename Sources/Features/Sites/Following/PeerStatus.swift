@@ -21,6 +21,8 @@ struct PeerStatus: Sendable {
     var contactAt: Int64
     /// The node that is being followed.
     var url: String?
+    /// The node whose snapshot is being received.
+    var loadingURL: String?
     var isIsolated: Bool = false
     /// Whether the last commit of that node is too old.
     var isBehind: Bool = false
@@ -47,7 +49,9 @@ struct PeerStatus: Sendable {
     }
 
     var problem: String? {
-        let delay: String? = isBehind ? url.map { "the changes from \($0) arrive late" } : nil
+        let cause: String? =
+            loadingURL.map { "\($0) is sending a new copy" } ?? url.map { "the changes from \($0) arrive late" }
+        let delay: String? = isBehind ? cause : nil
         let all: [String] =
             problems.sorted { $0.key < $1.key }.map(\.value) + [delay, memoryProblem].compactMap(\.self)
         return all.isEmpty ? nil : all.joined(separator: "; ")

@@ -90,6 +90,7 @@ final class SiteFollower: Sendable {
         var clock = StreamClock()
         return await link.read(allowsIsolated: allowsIsolated) { message in
             clock.start(at: now)
+            if case .snapshot = message { update { $0.loadingURL = link.url } }
             guard let commit = try builder.apply(message, now: view.clock.unixMilliseconds()) else { return }
             var time: Int64 = now
             if case .commit(let elapsed?) = message { time = clock.time(ofElapsed: elapsed, arrivingAt: time) }
@@ -124,6 +125,7 @@ final class SiteFollower: Sendable {
     private func publish(_ commit: CopyBuilder.Commit, writtenAt time: Int64, from link: PeerLink, isIsolated: Bool) {
         update(with: commit) { status in
             status.contactAt = time
+            status.loadingURL = nil
             status.instances = commit.copy.instanceCount
             status.bytes = commit.copy.bytes
             let wasWhole: Bool = exchange(&status.omittedServices, with: commit.copy.omittedServices).isEmpty
@@ -139,7 +141,7 @@ final class SiteFollower: Sendable {
 
     private func disconnect(_ index: Int, because problem: String?) {
         update { status in
-            status.url = nil
+            (status.url, status.loadingURL) = (nil, nil)
             guard let problem, status.problems.updateValue(problem, forKey: index) != problem else { return }
             logger.warning("cannot follow site \(site): \(problem)")
         }

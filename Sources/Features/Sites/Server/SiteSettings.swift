@@ -16,7 +16,7 @@ enum SiteSettings {
         help: "File with the token from 'regdns token --site-peer', for one peer site or for all.")
     static let maxStale = Setting(
         "peer-site-max-stale", "DURATION", .duration, default: "1m",
-        help: "Stop failing over to a site after this long without contact.")
+        help: "Stop failing over to a site once its copy is this old.")
 
     /// The settings that have no effect without a peer.
     static let peerOptions: [SettingSpec] = [token.spec] + peers.others + [maxStale.spec]

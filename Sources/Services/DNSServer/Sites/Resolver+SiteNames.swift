@@ -131,7 +131,9 @@ extension Resolver {
         }
         // Search paths and wildcards produce other names with this first label, such as `web.example.com.DOMAIN`.
         if local.isEmpty, labels.count > 2 || coveringWildcard(name) != nil { return nil }
-        let isUnknown: Bool = local.isEmpty && failover.skipped.contains { [.notLoaded, .omitted].contains($0.reason) }
+        let isUnknown: Bool =
+            failover.skipped.contains { [.notLoaded, .omitted].contains($0.reason) }
+            && local.file == nil && local.dynamic == nil && !view.inspect { $0.hasHost(at: local.node) }
         return SiteContent(instances: isUnknown ? .notLoaded : .missing, failover: failover)
     }
 }

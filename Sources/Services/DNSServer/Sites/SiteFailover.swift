@@ -52,13 +52,27 @@ extension ViewState {
         return !part.isWhole || part.elements.contains(where: \.entry.isAnswered)
     }
 
+    /// Whether a name returns any local host, healthy or not.
+    mutating func hasHost(at node: NameNode?) -> Bool {
+        guard let node, let scope = tree.scope(of: node) else { return false }
+        return tree.memberCount(in: scope) > Self.maxTextOnlyMembers
+            || tree.members(below: node)?.elements.contains { $0.entry.host != ServiceHost.none } == true
+    }
+
     /// Returns whether any response may change.
     mutating func updateSiteFailover(of service: ServiceKey, to order: [String]) -> Bool {
         guard service.tenant == Domains.defaultTenant else { return false }
-        if siteFailovers.values[service.name] ?? [] != order { tree.changedPolicies.insert(service) }
+        let old: [String] = siteFailovers.values[service.name] ?? []
+        if old != order { tree.changedPolicies.insert(service) }
         siteFailovers.update(service.name) { $0 = order.isEmpty ? nil : order }
         sites?.policyDidChange(of: service.name, hasFailover: !order.isEmpty)
-        return sites != nil
+        guard old.isEmpty != order.isEmpty else { return sites != nil }
+        // The service may never have a local instance, but a tag must not take its name. The stronger kind of
+        // reservation would also hide the local instances of `WEB` behind a policy for `web`.
+        let own: [Reservation] =
+            names.reservations(ofService: service.name, kubernetesNamespace: nil, tenant: service.tenant)
+            .map { Reservation(.namespace, $0.name) }
+        return updateReservations(holding: old.isEmpty ? own : [], releasing: old.isEmpty ? [] : own) || sites != nil
     }
 
     /// While a service fails open, a change of health leaves its responses cached, but it decides whether another site

@@ -6,7 +6,7 @@ package struct Reservation: Hashable, Sendable {
     package enum Kind {
         /// `SERVICE.DOMAIN`
         case service
-        /// `NAMESPACE.DOMAIN` or `SERVICE.NAMESPACE.DOMAIN`
+        /// `NAMESPACE.DOMAIN`, `SERVICE.NAMESPACE.DOMAIN`, or the name of a service that has site failover
         case namespace
     }
 
