@@ -24,6 +24,7 @@ import RegistryStore
 enum AllRoutes {
     static func table(_ registry: Registry, _ clock: RegistryClock) throws -> RouteTable<APISupport.Operation> {
         let counters = HTTPCounters()
+        let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
         let writer = ScopedWriter(registry)
         let health = HealthService(registry: registry, writer: writer, clock: clock)
         var table = RouteTable<APISupport.Operation>()
@@ -44,7 +45,8 @@ enum AllRoutes {
         }.addRoutes(to: &table)
         let tenant = Tenant(.default, domain: try OwnerName("skydns.local"))
         let view = DNSView(configuration: ViewConfiguration(tenant), layout: registry.layout)
-        ExportAPI(site: "east", patterns: ["*"], registry: registry, view: view).addRoutes(to: &table)
+        ExportAPI(site: "east", patterns: ["*"], registry: registry, view: view, logger: logger)
+            .addRoutes(to: &table)
         OpenAPIHandler().addRoutes(to: &table)
         ClusterAPI(control: NoCluster(), counters: counters).addRoutes(to: &table)
         EurekaAPI(
@@ -62,14 +64,14 @@ enum AllRoutes {
         backups.addRoutes(to: &table)
         let history = ChangeHistory(
             of: registry, limits: HistoryLimits(directory: nil, maxBytes: 1 << 20, memoryBytes: 16 << 20), clock: clock,
-            logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
+            logger: logger)
         history.addRoutes(to: &table)
         UndoAPI(api: backups, history: history).addRoutes(to: &table)
         SSDPAPI(list: try SSDPURNList(file: nil, registry: registry), registry: registry, writer: writer)
             .addRoutes(to: &table)
         RevocationAPI(
             registry: registry, writer: writer, list: RevocationList(clock: clock), tokens: nil, cluster: nil,
-            clock: clock, logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
+            clock: clock, logger: logger
         ).addRoutes(to: &table)
         DashboardAPI(
             registry: registry, api: InternalDispatcher(table), statusEditors: [],

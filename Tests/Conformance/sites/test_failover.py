@@ -115,6 +115,7 @@ class Failover(SiteTest):
         until(east, "west._site.web", "10.2.0.1")
         self.expect(east, "west._site.big", "NXDOMAIN")
         self.assertGreaterEqual(west.metric("regdns_site_oversized_instances_total"), 2)
+        self.assertRegex(west.log(), r"cannot export all of the instance \W+big/")
 
     def test_a_tag_does_not_take_the_name_of_a_remote_service(self):
         link = self.link()

@@ -3,6 +3,7 @@ import Basics
 import DNSServer
 import FeatureAPI
 import HTTPServer
+import Logging
 import Metrics
 import RegistryStore
 import ServerRuntime
@@ -22,6 +23,8 @@ final class ExportAPI: ServerPart {
     private let patterns: Mutex<[String]>
     private let registry: Registry
     private let view: DNSView
+    private let logger: Logger
+    private let warnings: WarningLimiter
     private let makeDetails: @Sendable () -> (any ExportDetails)?
     /// Returns why other nodes of this site may have newer data.
     private let isolationReason: @Sendable () -> String?
@@ -32,7 +35,7 @@ final class ExportAPI: ServerPart {
     private let oversizedInstances = Atomic<Int>(0)
 
     init(
-        site: String?, patterns: [String], registry: Registry, view: DNSView,
+        site: String?, patterns: [String], registry: Registry, view: DNSView, logger: Logger,
         makeDetails: @escaping @Sendable () -> (any ExportDetails)? = { nil },
         isolationReason: @escaping @Sendable () -> String? = { nil }
     ) {
@@ -42,6 +45,8 @@ final class ExportAPI: ServerPart {
         self.patterns = Mutex(patterns)
         self.registry = registry
         self.view = view
+        self.logger = logger
+        warnings = WarningLimiter(now: view.clock.monotonicMilliseconds)
     }
 
     func addRoutes(to routes: inout RouteTable<Operation>) {
@@ -115,12 +120,22 @@ final class ExportAPI: ServerPart {
         }
         for message in messages {
             let line: (bytes: [UInt8], isReduced: Bool) = message.fittedLine()
-            if line.isReduced { oversizedInstances.add(1, ordering: .relaxed) }
+            if line.isReduced { reportOversized(message) }
             chunk += line.bytes
             if chunk.count >= Self.chunkBytes { try await flush() }
         }
         chunk += ExportMessage.commit(elapsed: elapsed).line
         try await flush()
+    }
+
+    private func reportOversized(_ message: ExportMessage) {
+        oversizedInstances.add(1, ordering: .relaxed)
+        guard case .put(let instance) = message else { return }
+        let name: String = PlainText.quoted("\(instance.key.service)/\(instance.key.id)", limit: 200)
+        warnings.warn(
+            logger, "oversized",
+            "cannot export all of the instance \(name): it exceeds \(ExportMessage.maxBytes) bytes; shorten its text "
+                + "or metadata")
     }
 
     /// A follower replaces its copy with what it receives, so any gap must send it to another node.

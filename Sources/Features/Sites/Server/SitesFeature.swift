@@ -45,7 +45,7 @@ package struct SitesFeature: Feature {
         let view: DNSView = services.dns.view
         let api = ExportAPI(
             site: configuration.name, patterns: configuration.exports, registry: server.registry, view: view,
-            makeDetails: server.makeExportDetails
+            logger: server.context.logs.logger("sites"), makeDetails: server.makeExportDetails
         ) { [cluster = server.cluster, store = server.externalStore?.store] in
             store?.status.staleSeconds == nil ? cluster?.isolationReason : "this node is out of sync with its store"
         }
