@@ -131,13 +131,17 @@ final class AnswerNotes: LookupObserver {
     }
 
     /// Notes the registrations below a name that its scope hides. Those in `included` are returned for another reason.
-    func hide(_ members: [NameMember], by scope: ViewTree.Scope, at node: NameNode, keeping included: [NameMember]) {
+    func hide(
+        _ members: [NameMember], by scope: ViewTree.Scope, at node: NameNode, keeping included: [NameMember],
+        hasSiteFailover: Bool
+    ) {
         guard !members.isEmpty else { return }
         let name = text(node.name)
         let why =
             switch scope.hidden {
             case _ where scope.isOverridden:
                 "\(name) has a record from a zone file or a dynamic update, which overrides a tag of that name"
+            case .tags where hasSiteFailover: "\(name) has a site-failover policy, which overrides a tag of that name"
             case .tags: "\(name) belongs to a Kubernetes namespace or instance, which overrides a tag of that name"
             case .everything: "\(name) is reserved for the service with exactly that name"
             case .nothing, .tagsAndNamespaces:
@@ -148,7 +152,7 @@ final class AnswerNotes: LookupObserver {
             return isKey
                 ? "a scoped token wrote this key, and \(name) belongs to another service or has its own record" : why
         }
-        guard included.isEmpty, !scope.isOverridden, scope.hidden != .nothing else { return }
+        guard included.isEmpty, !scope.isOverridden, scope.hidden != .nothing, !hasSiteFailover else { return }
         note(.name, "\(name) stays reserved while its instances are unhealthy, and for an hour after the last is gone.")
     }
 

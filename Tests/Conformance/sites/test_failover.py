@@ -137,6 +137,23 @@ class Failover(SiteTest):
         add(east, "10.1.0.1", "WEB")
         self.expect(east, "web", "10.1.0.1")
 
+    def test_a_tag_gets_its_name_back_when_the_policy_is_removed(self):
+        east, _ = self.east_and_west()
+        add(east, "10.1.0.9", "exporter", tags=["web"])
+        for remove in (["--delete"], ["--site-failover", "off"]):
+            policy(east, "west")
+            until(east, "web", "10.2.0.1")
+            east.table("policy", "web", *remove)
+            self.expect(east, "web", "10.1.0.9")
+
+    def test_the_explanation_names_the_policy_that_overrides_a_tag(self):
+        east = self.site("east")
+        add(east, "10.1.0.9", "exporter", tags=["web"])
+        policy(east, "west")
+        explanation = run(east, "lookup", "web.skydns.local", "--explain").stdout
+        self.assertIn("has a site-failover policy, which overrides a tag", explanation)
+        self.assertNotRegex(explanation, "Kubernetes|for an hour")
+
     def test_a_misspelled_site_causes_a_warning(self):
         east, _ = self.east_and_west()
         self.assertEqual(run(east, "policy", "web", "--site-failover", "east,west").stderr, "")

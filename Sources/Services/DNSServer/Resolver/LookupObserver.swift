@@ -42,7 +42,9 @@ package protocol LookupObserver: AnyObject, Sendable {
     // MARK: Registrations and policies
 
     func find(_ members: [NameMember], at node: NameNode, named top: [UInt8]?, of total: Int?)
-    func hide(_ members: [NameMember], by scope: ViewTree.Scope, at node: NameNode, keeping included: [NameMember])
+    func hide(
+        _ members: [NameMember], by scope: ViewTree.Scope, at node: NameNode, keeping included: [NameMember],
+        hasSiteFailover: Bool)
     func group(_ members: [NameMember], _ included: [NameMember])
     func include(_ member: NameMember, priority: Int?, weights: SRVWeights?, records: ArraySlice<PlainRecord>)
     func note(_ policy: RoutingPolicy, of service: ServiceKey)

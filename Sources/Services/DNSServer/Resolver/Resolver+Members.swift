@@ -92,7 +92,9 @@ extension Resolver {
             let (top, total) = readTree(&lookup) { ($0.ownName(of: node), $0.memberCount(of: node)) }
             notes.find(members, at: node, named: top, of: part.isWhole ? nil : total)
             if let (others, scope) = readTree(&lookup, { $0.hiddenMembers(below: node, filter: filter) }) {
-                notes.hide(Self.members(of: others), by: scope, at: node, keeping: members)
+                notes.hide(
+                    Self.members(of: others), by: scope, at: node, keeping: members,
+                    hasSiteFailover: hasSiteFailover(at: node.name))
             }
             if filter.isOwnOnly, part.isWhole, total > members.count {
                 let name = notes.text(node.name)

@@ -68,8 +68,13 @@ extension Resolver {
     /// Whether a missing name may get remote instances later. As with local services, no wildcard covers it.
     func isReservedForSites(_ name: [UInt8]) -> Bool {
         guard view.sites != nil, let labels = siteLabels(of: name) else { return false }
-        return SiteName(labels) != nil
-            || labels.count == 1 && view.read { $0.siteFailovers.service(withLabel: labels[0]) } != nil
+        return SiteName(labels) != nil || hasSiteFailover(at: name)
+    }
+
+    /// Whether a name is `SERVICE.DOMAIN` for a service whose policy has site failover.
+    func hasSiteFailover(at name: [UInt8]) -> Bool {
+        guard let labels = siteLabels(of: name), labels.count == 1 else { return false }
+        return view.read { $0.siteFailovers.service(withLabel: labels[0]) } != nil
     }
 
     private func siteLabels(of name: [UInt8]) -> [String]? {

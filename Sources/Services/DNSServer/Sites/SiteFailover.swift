@@ -72,7 +72,9 @@ extension ViewState {
         let own: [Reservation] =
             names.reservations(ofService: service.name, kubernetesNamespace: nil, tenant: service.tenant)
             .map { Reservation(.namespace, $0.name) }
-        return updateReservations(holding: old.isEmpty ? own : [], releasing: old.isEmpty ? [] : own) || sites != nil
+        // A node that restarts cannot know that a policy was removed, so the others must not retain its name either.
+        return updateReservations(holding: old.isEmpty ? own : [], releasing: old.isEmpty ? [] : own, retains: false)
+            || sites != nil
     }
 
     /// While a service fails open, a change of health leaves its responses cached, but it decides whether another site

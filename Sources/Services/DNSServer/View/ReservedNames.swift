@@ -109,12 +109,15 @@ package struct ReservedNames {
         return names
     }
 
-    /// Removes a holder; after the last one the name is retained. Returns the names that were evicted for it.
-    mutating func release(_ reservation: Reservation, now: () -> Int64) -> [[UInt8]] {
+    /// Removes a holder. Returns the names that are no longer reserved, such as those evicted to retain this one.
+    ///
+    /// - Parameter retains: Whether the name is retained if that was its last holder.
+    mutating func release(_ reservation: Reservation, retains: Bool = true, now: () -> Int64) -> [[UInt8]] {
         guard let before = holders[reservation.id], before > 0 else { return [] }
         holders[reservation.id] = before - 1
         guard before == 1 else { return [] }
         for other in derivedNames(of: reservation) { derived[other.id]?.held -= 1 }
+        guard retains else { return forget(reservation) }
         let tenant = tenant(of: reservation)
         lastSerial += 1
         queues[tenant].serials[reservation.id] = lastSerial

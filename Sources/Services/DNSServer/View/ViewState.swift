@@ -211,11 +211,13 @@ package struct ViewState {
     }
 
     /// Adds and removes one holder for each reservation. Returns whether any response changes.
-    mutating func updateReservations(holding acquired: [Reservation], releasing released: [Reservation]) -> Bool {
+    mutating func updateReservations(
+        holding acquired: [Reservation], releasing released: [Reservation], retains: Bool = true
+    ) -> Bool {
         let now = clock.monotonicMilliseconds
         var changed: [[UInt8]] = []
         for reservation in acquired { changed += tree.reserved.hold(reservation) }
-        for reservation in released { changed += tree.reserved.release(reservation, now: now) }
+        for reservation in released { changed += tree.reserved.release(reservation, retains: retains, now: now) }
         return tree.reservationsDidChange(changed)
     }
 
