@@ -75,6 +75,19 @@ class EtcdTest(stores.Etcd):
         self.nodes[1].kill()
         keys = self.lose(400)
         wait_for(self.stored, "the recovery has begun")
+        self.finish_slowly(keys)
+
+    def test_restored_leases_outlast_the_second_attempt(self):
+        self.nodes[1].kill()
+        keys = self.lose(400)
+        wait_for(lambda: len(self.stored()) > 64, "the recovery has begun")
+        with self.hung_store():
+            time.sleep(4)
+        restored = len(self.stored())
+        wait_for(lambda: len(self.stored()) > restored + 32 or self.is_synced(), "the second attempt has begun")
+        self.finish_slowly(keys)
+
+    def finish_slowly(self, keys):
         deadline = time.monotonic() + 17
         while time.monotonic() < deadline:
             # Each stall is shorter than the timeout of a call.

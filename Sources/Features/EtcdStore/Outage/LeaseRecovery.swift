@@ -25,6 +25,13 @@ struct LeaseRecovery: Sendable {
         var running: [LeaseID: Int64] = [:]
     }
 
+    /// The leases that a restore keeps alive.
+    private struct Renewals {
+        /// The monotonic time of each one's last renewal.
+        var times: [LeaseID: Int64]
+        var checkedAt: Int64
+    }
+
     var registry: Registry
     let keys: ClusterKeyMapping
     let connection: ClusterConnection
@@ -59,33 +66,36 @@ struct LeaseRecovery: Sendable {
 
     /// Writes the mirrored keys of each ended lease again, with a new lease. Returns the number of leases.
     func restore(_ leases: Leases, unless fence: Fence) async throws(GRPCStatus) -> Int {
-        var running = leases.running
-        var checkedAt = clock.monotonicMilliseconds()
+        var renewals = Renewals(times: leases.running, checkedAt: clock.monotonicMilliseconds())
         var count = 0
         for batch in batches(of: leases.ended, size: Self.leasesPerTransaction) {
+            let missing: [LeaseID] = try await missing(among: batch, &renewals)
+            try await keepAlive(&renewals)
             let grantedAt = clock.monotonicMilliseconds()
             // A new lease that gets no keys expires.
-            let grants = try await concurrently(try await missing(among: batch)) { (lease) async throws(GRPCStatus) in
+            let grants = try await concurrently(missing) { (lease) async throws(GRPCStatus) in
                 try await grant(replacing: lease)
             }
+            try await keepAlive(&renewals)
             guard let restored = try await write(grants, unless: fence) else { break }
             count += restored.count
-            for lease in restored { running[lease] = grantedAt }
-            // Each pass visits every lease.
-            guard grantedAt - checkedAt >= Self.keepAliveMilliseconds else { continue }
-            checkedAt = grantedAt
-            try await keepAlive(&running)
+            for lease in restored { renewals.times[lease] = grantedAt }
+            try await keepAlive(&renewals)
         }
         return count
     }
 
     /// Renews the leases that have used a third of their length, because clients cannot do so until the recovery ends.
-    private func keepAlive(_ running: inout [LeaseID: Int64]) async throws(GRPCStatus) {
+    private func keepAlive(_ renewals: inout Renewals) async throws(GRPCStatus) {
         let now = clock.monotonicMilliseconds()
-        let due = running.filter { lease, renewedAt in (now - renewedAt) * 3 >= (lease.encodedSeconds ?? 0) * 1_000 }
-        for batch in batches(of: Array(due.keys)) {
-            for (lease, _) in try await renew(batch) { running[lease] = clock.monotonicMilliseconds() }
+        // Each pass visits every lease.
+        guard now - renewals.checkedAt >= Self.keepAliveMilliseconds else { return }
+        let due = renewals.times.filter { lease, time in (now - time) * 3 >= (lease.encodedSeconds ?? 0) * 1_000 }
+        for batch in batches(of: due.sorted { $0.value < $1.value }.map(\.key)) {
+            let sentAt = clock.monotonicMilliseconds()
+            for (lease, _) in try await renew(batch) { renewals.times[lease] = sentAt }
         }
+        renewals.checkedAt = clock.monotonicMilliseconds()
     }
 
     /// Returns each lease's length in seconds, or 0 if it has ended.
@@ -123,15 +133,32 @@ struct LeaseRecovery: Sendable {
         return Array(leases)
     }
 
-    /// Omits the leases whose keys another node has already restored, which saves a grant for each.
-    private func missing(among leases: [LeaseID]) async throws(GRPCStatus) -> [LeaseID] {
+    /// Omits the leases whose keys have already been restored, which saves a grant for each. Their replacements are
+    /// kept alive from now on, because the recovery that granted them may have been interrupted.
+    private func missing(among leases: [LeaseID], _ renewals: inout Renewals) async throws(GRPCStatus) -> [LeaseID] {
         let probes = leases.compactMap { lease in registry.keys(of: lease).first.map { (lease, keys.remote($0)) } }
         var request = EtcdTxnRequest()
         request.success = probes.map { WritePlan.rangeOperation($1) }
         guard let response = try await transact(request) else { return leases }
-        return zip(probes, response.responses).compactMap { probe, found in
-            found.responseRange.kvs.contains { $0.lease != probe.0.rawValue } ? nil : probe.0
+        var missing: [LeaseID] = []
+        var replaced: [LeaseID: LeaseID] = [:]
+        for ((ended, _), found) in zip(probes, response.responses) {
+            let current: LeaseID = found.responseRange.kvs.first.map { LeaseID($0.lease) } ?? ended
+            if current == ended {
+                missing.append(ended)
+            } else if current.encodedSeconds == ended.encodedSeconds {
+                replaced[current] = ended
+            }
         }
+        let sentAt = clock.monotonicMilliseconds()
+        for (lease, seconds) in try await renew(Array(replaced.keys)) {
+            if seconds > 0 {
+                renewals.times[lease] = sentAt
+            } else if let ended = replaced[lease] {
+                missing.append(ended)
+            }
+        }
+        return missing
     }
 
     private func grant(replacing ended: LeaseID) async throws(GRPCStatus) -> LeaseID {
