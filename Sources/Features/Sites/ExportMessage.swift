@@ -12,8 +12,8 @@ enum ExportMessage: Equatable, Sendable {
     case commit(elapsed: Int64?)
 
     static let path: String = "/api/v1/site/exports"
-    /// The query parameter with which a follower accepts a node that is cut off from its cluster or its store.
-    static let allowIsolated: String = "allow_isolated"
+    /// The query parameter with which a follower accepts a node that was recently cut off from its cluster or store.
+    static let maxIsolation: String = "max_isolation_ms"
     /// The longest time between two commits.
     static let commitInterval: Duration = .seconds(1)
     /// A node whose last commit is this old is frozen, cut off, or behind a link that is too slow.

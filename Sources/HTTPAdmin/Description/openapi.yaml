@@ -346,7 +346,7 @@ paths:
         Nodes with --peer-site use this route. It needs a site peer token, or an unscoped one of the default namespace.
         A node without --site responds with 409, and one that may lack data with 503.
       parameters:
-        - {name: allow_isolated, in: query, description: 'Whether to respond even if this node is cut off from its cluster or its store', schema: {type: string, enum: ['true', 'false']}}
+        - {name: max_isolation_ms, in: query, description: 'Respond even if this node has been cut off from its cluster or its store for up to this long', schema: {type: integer, minimum: 0, maximum: 9223372036854775807}}
       responses:
         <<: *tenant
         '200':

@@ -51,6 +51,8 @@ class Access(SiteTest):
         other = self.site("east", *flags)
         wait_for(lambda: peer(trusting)["state"] == "connected", "the certificate is accepted")
         wait_for(lambda: "certificate" in peer(other).get("problem", ""), "the certificate is rejected")
+        plain = self.site("east", "--peer-site", flags[1].replace("https", "http"))
+        wait_for(lambda: "use an https:// URL" in peer(plain).get("problem", ""), "the scheme is blamed")
 
     def test_invalid_settings(self):
         url = "http://s3cret@127.0.0.1:1"

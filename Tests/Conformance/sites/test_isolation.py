@@ -96,3 +96,21 @@ class Isolation(SiteTest):
             link.is_cut = True
             move(second, "10.2.0.2")
             until(east, "west._site.web", "10.2.0.2")
+
+    def test_an_isolated_node_replaces_a_newer_copy_only_after_it_expires(self):
+        *flags, url = start_store(self, "redis")
+        link = self.link(SimpleNamespace(http=url.split("://")[1]))
+        first = self.site("west", *flags, f"redis://{link.http}", "--node", "n1")
+        second = self.site("west", *flags, url, "--node", "n2")
+        move(second, "10.2.0.1")
+        east = self.site("east", "--peer-site-max-stale", "10s", west=[first, second])
+        until(east, "west._site.web", "10.2.0.1")
+        link.is_cut = True
+        move(second, "10.2.0.2")
+        until(east, "west._site.web", "10.2.0.2")
+        wait_for(lambda: first.metric("regdns_store_stale_seconds") > 5, "the first node is outdated")
+        second.kill()
+        wait_for(lambda: peer(east).get("lag_ms", 0) > 5000 or peer(east)["state"] == "degraded", "it has tried both")
+        self.expect(east, "west._site.web", "10.2.0.2")
+        self.wait_for_state(east, "degraded")
+        self.expect(east, "west._site.web", "10.2.0.1")

@@ -7,11 +7,12 @@ import Logging
 import Metrics
 import RegistryStore
 import ServerRuntime
+import ServiceLifecycle
 import Settings
 import Synchronization
 
 /// Streams this site's exports to the nodes of other sites.
-final class ExportAPI: ServerPart {
+final class ExportAPI: ServerPart, Service {
     private static let maxStreams: Int = 256
     private static let chunkBytes: Int = 64 << 10
     /// Changes are combined for this long, because each commit makes a follower copy its table of services.
@@ -28,6 +29,8 @@ final class ExportAPI: ServerPart {
     private let makeDetails: @Sendable () -> (any ExportDetails)?
     /// Returns why other nodes of this site may have newer data.
     private let isolationReason: @Sendable () -> String?
+    /// The last monotonic time at which this node was not isolated, or else the start.
+    private let inSyncAt: Atomic<Int64>
     /// Separate from those of the event streams, so that local clients cannot lock other sites out.
     private let streams = HTTPCounters()
     private let openStreams = Atomic<Int>(0)
@@ -46,30 +49,36 @@ final class ExportAPI: ServerPart {
         self.registry = registry
         self.view = view
         self.logger = logger
+        inSyncAt = Atomic(view.clock.monotonicMilliseconds())
         warnings = WarningLimiter(now: view.clock.monotonicMilliseconds)
     }
 
     func addRoutes(to routes: inout RouteTable<Operation>) {
         let operation = Operation("FollowSite", access: .tenant) { [self] invocation async throws(APIError) in
-            try open(for: invocation.namespace, allowsIsolated: Self.allowsIsolated(invocation.call))
+            try open(for: invocation.namespace, maxIsolation: Self.maxIsolation(invocation.call))
         }
         routes.add(.get, ExportMessage.path, operation.with(scopedTokens: .sitePeers))
     }
 
-    private static func allowsIsolated(_ call: HTTPCall) throws(APIError) -> Bool {
-        let name: String = ExportMessage.allowIsolated
-        let text: String = call.query.flatMap(URLText.queryItems)?.first { $0.name == name }?.value ?? "false"
-        guard let value = Bool(text) else {
-            throw APIError(.badRequest, failure, detail: "\(name): \"\(text.prefix(64))\", expected true or false")
+    /// Returns for how many milliseconds this node may have been isolated, or nil if it must not be.
+    private static func maxIsolation(_ call: HTTPCall) throws(APIError) -> Int64? {
+        let name: String = ExportMessage.maxIsolation
+        guard let text = call.query.flatMap(URLText.queryItems)?.first(where: { $0.name == name })?.value else {
+            return nil
+        }
+        guard let value = Int64(text), value >= 0 else {
+            throw APIError(.badRequest, failure, detail: "\(name): \"\(text.prefix(64))\", expected 0 or more")
         }
         return value
     }
 
-    private func open(for namespace: Namespace, allowsIsolated: Bool) throws(APIError) -> HTTPResponse {
+    private func open(for namespace: Namespace, maxIsolation: Int64?) throws(APIError) -> HTTPResponse {
         guard namespace == .default else {
             throw APIError(.forbidden, Self.failure, detail: "use a token from 'regdns token --site-peer'")
         }
         guard let site else { throw APIError(.conflict, Self.failure, detail: "this node runs without --site") }
+        let isolation: Int64 = view.clock.monotonicMilliseconds() - inSyncAt.load(ordering: .relaxed)
+        let allowsIsolated: Bool = maxIsolation.map { isolation <= $0 } ?? false
         try checkState(allowsIsolated: allowsIsolated)
         let slot = try StreamSlot(streams, limit: Self.maxStreams)
         return HTTPResponse(
@@ -160,6 +169,17 @@ final class ExportAPI: ServerPart {
     }
 
     // MARK: ServerPart
+
+    var service: (any Service)? { site == nil ? nil : self }
+
+    func run() async {
+        await cancelWhenGracefulShutdown { [self] in
+            while (try? await Task.sleep(for: ExportMessage.commitInterval)) != nil {
+                guard (try? checkState(allowsIsolated: false)) != nil else { continue }
+                inSyncAt.store(view.clock.monotonicMilliseconds(), ordering: .relaxed)
+            }
+        }
+    }
 
     var statusFields: [StatusField] { site.map { [("site", $0)] } ?? [] }
 

@@ -25,9 +25,11 @@ struct PeerLink: Sendable {
     var url: String { server.originText }
 
     /// Passes on the messages until the stream ends, and returns the reason.
-    func read(allowsIsolated: Bool, _ receive: (ExportMessage) throws -> Void) async -> LinkError {
+    ///
+    /// - Parameter maxIsolation: For how many milliseconds the node may have been isolated, or nil if it must not be.
+    func read(maxIsolation: Int64?, _ receive: (ExportMessage) throws -> Void) async -> LinkError {
         do {
-            return try await agent.stream(request(allowsIsolated: allowsIsolated)) { head, body in
+            return try await agent.stream(request(maxIsolation: maxIsolation)) { head, body in
                 guard head.status == .ok else { return Self.error(head.status.code, body: try await body.next()) }
                 try await body.forEachLine(max: ExportMessage.maxBytes) { line in
                     if let message = try ExportMessage(line: line) { try receive(message) }
@@ -46,7 +48,7 @@ struct PeerLink: Sendable {
     /// Whether the node belongs to a site, and is neither incomplete nor isolated.
     func isHealthy(in site: String) async -> Bool {
         var first: ExportMessage?
-        _ = await read(allowsIsolated: false) { message in
+        _ = await read(maxIsolation: nil) { message in
             first = message
             throw CancellationError()
         }
@@ -54,8 +56,8 @@ struct PeerLink: Sendable {
     }
 
     /// Reads the token again, so that it can be replaced without a restart.
-    private func request(allowsIsolated: Bool) throws(UserError) -> HTTPRequest {
-        let query: String = allowsIsolated ? "?\(ExportMessage.allowIsolated)=true" : ""
+    private func request(maxIsolation: Int64?) throws(UserError) -> HTTPRequest {
+        let query: String = maxIsolation.map { "?\(ExportMessage.maxIsolation)=\($0)" } ?? ""
         var request = HTTPRequest(
             .GET, server.prefix + ExportMessage.path + query, headers: ["User-Agent": "regdns/\(BuildInfo.version)"])
         request.timeouts = HTTPTimeouts(connection: Self.timeout, head: Self.timeout, read: Self.timeout)
@@ -67,6 +69,7 @@ struct PeerLink: Sendable {
     private static func error(_ status: UInt, body: ByteBuffer?) -> LinkError {
         let detail: String =
             switch status {
+            case 400 where body.map { String(buffer: $0) }?.contains("requires HTTPS") == true: "use an https:// URL"
             case 401: "set --peer-site-token-file to a current token from that site's 'regdns token --site-peer'"
             case 404: "it is not a regdns node that supports sites"
             default: body.flatMap { try? JSONValue.parse(Array($0.readableBytesView)) }?.text("detail") ?? ""

@@ -19,6 +19,8 @@ struct PeerStatus: Sendable {
     let maxBytes: Int
     /// When the last commit was written, or else the start.
     var contactAt: Int64
+    /// The same for a node that was not isolated. Nil if the copy has expired since.
+    var inSyncAt: Int64?
     /// The node that is being followed.
     var url: String?
     /// The node whose snapshot is being received.
@@ -46,6 +48,12 @@ struct PeerStatus: Sendable {
         let age: Duration = .milliseconds(now - contactAt)
         isBehind = age > ExportMessage.maxDelay
         isExpired = !isCurrent && age >= maxStale
+        if isExpired { inSyncAt = nil }
+    }
+
+    /// Returns for how long a node may have been isolated without having older data than the copy.
+    func maxIsolation(now: Int64) -> Int64 {
+        inSyncAt.map { max(0, now - $0) + ExportMessage.maxDelay.wholeMilliseconds } ?? .max
     }
 
     var problem: String? {

@@ -88,7 +88,7 @@ final class SiteFollower: Sendable {
             Set(view.siteFailovers.filter { $0.value.contains(site) }.keys)
         }
         var clock = StreamClock()
-        return await link.read(allowsIsolated: allowsIsolated) { message in
+        return await link.read(maxIsolation: allowsIsolated ? status.maxIsolation(now: now) : nil) { message in
             clock.start(at: now)
             if case .snapshot = message { update { $0.loadingURL = link.url } }
             guard let commit = try builder.apply(message, now: view.clock.unixMilliseconds()) else { return }
@@ -125,6 +125,7 @@ final class SiteFollower: Sendable {
     private func publish(_ commit: CopyBuilder.Commit, writtenAt time: Int64, from link: PeerLink, isIsolated: Bool) {
         update(with: commit) { status in
             status.contactAt = time
+            if !isIsolated { status.inSyncAt = time }
             status.loadingURL = nil
             status.instances = commit.copy.instanceCount
             status.bytes = commit.copy.bytes
