@@ -20,8 +20,8 @@ extension Registry {
     /// Each heartbeat was `age` milliseconds old when it was sent. The lease is renewed as of that time, but never
     /// shortened.
     ///
-    /// - Returns: The rejected leases: those that this node does not own, and those for which the message is older than
-    ///   twice the lease's duration and could be a replay.
+    /// - Returns: The rejected leases: those that this node does not own or that may have expired during a pause, and
+    ///   those for which the message is older than twice the lease's duration and could be a replay.
     package func renewForwarded(_ renewals: [(id: LeaseID, age: Int64)], sentUnix: Int64) -> [LeaseID] {
         locked { $0.core.renewForwarded(renewals, sentUnix: sentUnix, now: clock.now) }
     }

@@ -51,6 +51,7 @@ package final class Registry: Sendable {
     /// The check results that only this node has. Code that responds to clients applies them to what it reads.
     package let localHealth = LocalHealth()
     let clock: RegistryClock
+    let currentMark: CurrentMark
     let state: YieldingMutex<State>
     /// The counter behind `journalPosition`, readable without the lock.
     let position = JournalPosition()
@@ -92,6 +93,7 @@ package final class Registry: Sendable {
         self.clock = clock
         self.onSkippedValue = onSkippedValue
         deadlines = core.leases.deadlines
+        currentMark = core.currentMark
         state = YieldingMutex(State(core: core))
     }
 

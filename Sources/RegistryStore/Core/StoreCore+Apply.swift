@@ -93,6 +93,7 @@ extension StoreCore {
     private mutating func renew(_ entry: Entry, _ batch: inout Batch, now: Moment) throws(RegistryError) {
         guard entry.lease != nil else { return }
         let slot = entry.deadlineSlot
+        try checkCurrent(entry, now: now)
         batch.changed.append(leases.record(slot))
         batch.renewals += 1
         if leases.isOwnedLocally(slot) {
@@ -266,6 +267,7 @@ extension StoreCore {
             releaseLease(previous, &batch)
             return (id, slot, false)
         case .own(let milliseconds):
+            if isSameValue, let previous { try checkCurrent(previous, now: now) }
             if isSameValue, let same = forwardedOwnLease(milliseconds, of: previous, &batch) { return same }
             return try takeOwnLease(milliseconds, suspended: false, of: previous, &batch, now: now)
         case .suspended(let milliseconds):

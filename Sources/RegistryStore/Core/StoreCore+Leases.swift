@@ -22,7 +22,8 @@ extension StoreCore {
     /// The same for an entry that is in the store.
     mutating func renewOwnedLease(of entry: Entry, now: Moment) -> Bool {
         guard entry.lease != nil else { return true }
-        guard leases.isOwnedLocally(entry.deadlineSlot) else { return false }
+        guard leases.isOwnedLocally(entry.deadlineSlot), !mayHaveExpiredElsewhere(entry.deadlineSlot, now: now)
+        else { return false }
         counters.renewals += 1
         leases.renew(entry.deadlineSlot, now: now)
         return true
@@ -38,6 +39,7 @@ extension StoreCore {
     }
 
     private mutating func renew(slot: UInt32, now: Moment) throws(RegistryError) -> Outcome? {
+        try checkCurrent(slot, now: now)
         guard !leases.isOwnedLocally(slot) else {
             counters.renewals += 1
             leases.renew(slot, now: now)
@@ -180,15 +182,15 @@ extension StoreCore {
     }
 
     /// Applies heartbeats that another node forwarded, each as of `age` milliseconds ago. Returns the leases that were
-    /// not renewed: those that this node does not own, and those for which `sentUnix` is more than two lease durations
-    /// ago.
+    /// not renewed: those that this node does not own or that may have expired elsewhere, and those for which
+    /// `sentUnix` is more than two lease durations ago.
     mutating func renewForwarded(
         _ renewals: [(id: LeaseID, age: Int64)], sentUnix: Int64, now: Moment
     ) -> [LeaseID] {
         var refused: [LeaseID] = []
         for renewal in renewals {
             guard let slot = leases.slot(of: renewal.id), leases.isOwnedLocally(slot),
-                now.unix &- sentUnix <= 2 &* leases.length(slot)
+                now.unix &- sentUnix <= 2 &* leases.length(slot), !mayHaveExpiredElsewhere(slot, now: now)
             else {
                 refused.append(renewal.id)
                 continue

@@ -63,6 +63,8 @@ struct StoreCore: ~Copyable {
     var seniority = NodeSeniority()
     /// The monotonic time at which the process last continued after a long pause.
     var resumedAt: Int64?
+    let currentMark = CurrentMark()
+    var hasPeers: Bool = false
     /// The queue of heartbeats for leases that other nodes own. If nil, such a heartbeat makes this node take
     /// ownership.
     var forwarding: HeartbeatQueue?

@@ -163,6 +163,7 @@ package struct Replicator: Sendable {
         bootstrap.readyPeers = ready.sorted(by: precedes)
         let others = names.filter { !sameName($0, settings.node) }
         peers = others.sorted(by: precedes)
+        registry.setHasPeers(!peers.isEmpty)
         repair.forget(but: peers)
         if wasAlone, !peers.isEmpty { rejoinIfIsolated() }
         if hasLeft, wasAlone, !peers.isEmpty { rejoinAfterLeave() }

@@ -52,7 +52,10 @@ package final class ReplicationService: GossipApplication {
         _ settings: ReplicatorSettings, registry: Registry, clock: RegistryClock, sync: SyncStreams, logger: Logger,
         markCurrent: @escaping @Sendable (Int64) -> Void = { _ in }
     ) {
-        monitor = StallMonitor(clock: clock, markCurrent: markCurrent)
+        monitor = StallMonitor(clock: clock) { deadline in
+            registry.markCurrent(at: deadline &- ReplicatorSettings.stallThreshold)
+            markCurrent(deadline)
+        }
         self.registry = registry
         self.clock = clock
         self.logger = logger

@@ -3,8 +3,13 @@
 import signal
 
 from memory.ballast import start_store
-from servers import wait_for
+from outages.stores import dropping
+from servers import enter_private_network, wait_for
 from support import ChangeTest, etcdctl, events, history, output, run
+
+
+def setUpModule():
+    enter_private_network()
 
 
 class Gossip(ChangeTest):
@@ -35,27 +40,25 @@ class Gossip(ChangeTest):
         self.assertEqual(second.addresses("web"), ["10.0.0.1"])
 
     def test_the_return_of_an_instance_that_only_others_expired_is_listed(self):
-        first, second, _ = self.cluster(3, "--lease-min", "1s")
+        flags = ("--lease-min", "1s", "--gossip-profile", "local", "--insecure", "--gossip")
+        first = self.server(*flags, "10.77.0.1:0", node="n1")
+        second = self.server(*flags, "10.77.0.2:0", "--join", first.gossip, node="n2")
+        second.register("web", "10.0.0.1:80", instance_id="w1", ttl=10)
+        wait_for(lambda: first.instance("w1"), "the instance has arrived")
 
-        def renews_before_the_expiry_arrives():
-            """The two race when the node resumes. If the expiry wins, nothing returns."""
-            second.register("web", "10.0.0.1:80", instance_id="w1", ttl=5)
-            wait_for(lambda: first.instance("w1"), "the instance has arrived")
-            second.process.send_signal(signal.SIGSTOP)
-            wait_for(lambda: not first.instance("w1"), "its peers have expired it", 90)
-            second.process.send_signal(signal.SIGCONT)
-            status = second.request("PUT", "/api/v1/instances/w1/heartbeat")[0]
-            self.assertIn(status, (200, 410))
-            return status == 200
+        def has_expired():
+            second.call("PUT", "/api/v1/instances/w1/heartbeat")
+            return not first.instance("w1")
 
-        self.assertTrue(any(renews_before_the_expiry_arrives() for _ in range(4)))
+        with dropping("10.77.0.1", "10.77.0.2"):
+            wait_for(has_expired, "its peer has expired it", 90)
 
         def has_returned():
             second.call("PUT", "/api/v1/instances/w1/heartbeat")
             page = first.call("GET", "/api/v1/history")
             return not page["unavailable"] and page["entries"][0].get("note") == "it had not expired on another node"
 
-        wait_for(has_returned, "the return is listed", 40)
+        wait_for(has_returned, "the return is listed", 90)
 
     def test_the_recovery_of_a_paused_agent_is_listed(self):
         first, second, _ = self.cluster(3)

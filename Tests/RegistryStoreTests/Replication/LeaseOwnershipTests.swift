@@ -29,6 +29,44 @@ struct LeaseOwnershipTests {
         #expect(pair.b.registry.takeHeartbeats().isEmpty)
     }
 
+    @Test("After a pause of over half the lease, a node accepts no heartbeat until it has synced")
+    func heartbeatsAfterPause() throws {
+        let (pair, lease) = try Self.pair()
+        try pair.a.register("s", "i", lease: .own(milliseconds: 10_000))
+        try SyncPair.sync(pair.a.registry, to: pair.b.registry)
+        for node in [pair.a, pair.b] { node.registry.setHasPeers(true) }
+        let (owner, key) = (pair.a.registry, pair.a.layout.primaryKey(service: "s", id: "i"))
+        let heartbeats: [() throws -> Void] =
+            [owner, pair.b.registry].flatMap { registry -> [() throws -> Void] in
+                [
+                    { try registry.renew(namespace: .default, id: "i") }, { _ = try registry.keepAlive(lease) },
+                    { try registry.apply([.renew(namespace: .default, key: key)]) },
+                ]
+            } + [{ try pair.a.register("s", "i", lease: .own(milliseconds: 10_000)) }]
+        func expect(isAccepted: Bool) throws {
+            #expect(heartbeats.map { (try? $0()) != nil } == heartbeats.map { _ in isAccepted })
+            #expect(try owner.tryRenew(namespace: .default, id: "i") == isAccepted)
+            let sent = pair.clock.registryClock.unixMilliseconds()
+            #expect(owner.renewForwarded([(lease, 0)], sentUnix: sent).isEmpty == isAccepted)
+        }
+        func markCurrent() { for registry in [owner, pair.b.registry] { registry.markCurrent(at: pair.clock.now) } }
+        markCurrent()
+        pair.clock.advance(milliseconds: 5_000)
+        try expect(isAccepted: true)
+        pair.clock.advance(milliseconds: 1)
+        try expect(isAccepted: false)
+        markCurrent()
+        try expect(isAccepted: true)
+    }
+
+    @Test("A node without peers accepts heartbeats after a pause")
+    func heartbeatsAfterPauseAlone() throws {
+        let (pair, _) = try Self.pair()
+        pair.a.registry.markCurrent(at: pair.clock.now)
+        pair.clock.advance(milliseconds: 60_000)
+        #expect(try pair.a.registry.tryRenew(namespace: .default, id: "i"))
+    }
+
     @Test("An equal put is forwarded as a heartbeat, and a changing put takes ownership of the lease")
     func repeatedPut() throws {
         let (pair, lease) = try Self.pair()

@@ -174,7 +174,8 @@ extension ClusterWorld {
         let text = "n\(node.number) returns \(status) for \(request.method) \(request.target)"
         log(text)
         if status == 404 || status == 410 { return .notFound }
-        if !process.isFenced { fail(.bounds, "\(text): \(String(decoding: body, as: UTF8.self))") }
+        let isCatchingUp = status == 503 && node.resumedAt > 0 && now - node.resumedAt < 4_000_000
+        if !process.isFenced, !isCatchingUp { fail(.bounds, "\(text): \(String(decoding: body, as: UTF8.self))") }
         return .refused
     }
 

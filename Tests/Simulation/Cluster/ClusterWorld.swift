@@ -310,6 +310,7 @@ package final class ClusterWorld {
         } else {
             give(.tick, to: node)
         }
+        if process.replicator.currentUntil != nil { process.registry.markCurrent(at: node.moment.monotonic) }
     }
 
     /// Feeds an event to the membership core and performs its effects.

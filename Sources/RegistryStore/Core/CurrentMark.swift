@@ -1,0 +1,35 @@
+import Synchronization
+
+/// The last monotonic time at which a cluster node was running and receiving its peers' changes. It is set
+/// without the store's lock, so that a long merge does not look like a pause.
+final class CurrentMark: Sendable {
+    let time = Atomic<Int64>(.max)
+}
+
+extension Registry {
+    /// Records that this node has missed no expiry up to a monotonic time. While it has peers, heartbeats are
+    /// rejected if that time is more than half of their lease ago.
+    package func markCurrent(at time: Int64) { currentMark.time.store(time, ordering: .relaxed) }
+
+    package func setHasPeers(_ hasPeers: Bool) { locked { $0.core.hasPeers = hasPeers } }
+}
+
+/// A heartbeat that is read after a pause may have waited in a socket since before its client died. Accepting it would
+/// override the other nodes' expiry of the lease.
+extension StoreCore {
+    /// Returns whether other nodes may have expired a lease during a pause, and this node has not synced since.
+    func mayHaveExpiredElsewhere(_ slot: UInt32, now: Moment) -> Bool {
+        let pause: Int64 = now.monotonic &- currentMark.time.load(ordering: .relaxed)
+        return pause >= Self.stalePauseMilliseconds && pause > leases.length(slot) / 2 && hasPeers
+    }
+
+    /// Sources run in this process, so their renewals have not waited.
+    func checkCurrent(_ entry: Entry, now: Moment) throws(RegistryError) {
+        if entry.lease != nil, !entry.isFromSource { try checkCurrent(entry.deadlineSlot, now: now) }
+    }
+
+    func checkCurrent(_ slot: UInt32, now: Moment) throws(RegistryError) {
+        guard mayHaveExpiredElsewhere(slot, now: now) else { return }
+        throw .unavailable(reason: "this node is catching up with its peers after a pause", retryAfterSeconds: 1)
+    }
+}
