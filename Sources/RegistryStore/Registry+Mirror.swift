@@ -79,13 +79,13 @@ extension Registry {
             let plan = try state.core.dryRun(intents, isOperatorRestore: OperatorRestore.isActive, now: clock.now)
             for case .delete(let entry, _) in plan where isMirror {
                 for observer in state.observers { observer.registryWillDelete(entry) }
-                state.recorder?.expect(.delete(entry))
+                state.recorders.expect(.delete(entry))
             }
             for case .deleteRange(_, _, _, let entries) in plan where isMirror {
-                for entry in entries { state.recorder?.expect(.delete(entry)) }
+                for entry in entries { state.recorders.expect(.delete(entry)) }
             }
             for case .put(_, _, let lease, _, let planned, _) in plan where isMirror {
-                state.recorder?.expect(.put(planned, lease))
+                state.recorders.expect(.put(planned, lease))
             }
             return plan
         }

@@ -64,7 +64,7 @@ package final class Registry: Sendable {
         var observers: [any RegistryObserver] = []
         /// Per-tenant observers, keyed by the tenant's registrations namespace.
         var tenantObservers: [Namespace: [any RegistryObserver]] = [:]
-        var recorder: (any ChangeRecorder)?
+        var recorders: [any ChangeRecorder] = []
         var waiters = ChangeWaiters()
         /// Nil if persistence is off.
         var journal: StoreJournal?
@@ -267,7 +267,7 @@ extension Registry.State {
             if let batch = outcome.batch {
                 hasChanged = true
                 journal?.record(batch.changes, leases: core.leases)
-                if let recorder { core.record(batch, formerLeases: outcome.formerLeases, to: recorder) }
+                for recorder in recorders { core.record(batch, formerLeases: outcome.formerLeases, to: recorder) }
                 let observers = observers(of: batch)
                 for observer in observers { observer.registryDidChange(batch) }
                 if batch.isLong { concerned = observers }

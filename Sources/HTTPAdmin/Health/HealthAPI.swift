@@ -10,17 +10,13 @@ package struct HealthAPI: Sendable {
     private let registry: Registry
     private let writer: any RegistryWriter
     private let health: HealthService
-    private let defaultTTL: (@Sendable () -> UInt32)?
+    private let caches: CacheLifetimes?
 
     /// - Parameters:
     ///   - writer: The target of writes: the registry, or the external store that it mirrors.
-    ///   - defaultTTL: Returns the DNS TTL of an instance that has neither its own nor a lease. If nil, responses omit
-    ///     `cache_seconds`.
-    package init(
-        registry: Registry, writer: any RegistryWriter, health: HealthService,
-        defaultTTL: (@Sendable () -> UInt32)? = nil
-    ) {
-        self.defaultTTL = defaultTTL
+    ///   - caches: If nil, responses omit `cache_seconds`.
+    package init(registry: Registry, writer: any RegistryWriter, health: HealthService, caches: CacheLifetimes? = nil) {
+        self.caches = caches
         self.registry = registry
         self.writer = writer
         self.health = health
@@ -116,7 +112,7 @@ package struct HealthAPI: Sendable {
 
     /// Returns how much longer DNS caches may hold responses from before a drain.
     private func cacheSeconds(after record: DrainRecord, in namespace: Namespace) -> Int64? {
-        guard let ttl = defaultTTL?() else { return nil }
+        guard let caches else { return nil }
         let entries: [Entry]
         switch record.target {
         case .instance(let id): entries = registry.entry(namespace: namespace, id: id).map { [$0] } ?? []
@@ -126,15 +122,10 @@ package struct HealthAPI: Sendable {
                 DrainRecord.Target.host($0.host ?? .none).key == key
             }
         }
-        let elapsed: Int64 = max(0, SystemTime.unixMilliseconds() - record.drain.since) / 1000
-        return max(0, (entries.map { longestTTL(of: $0, default: ttl) }.max() ?? 0) - elapsed)
-    }
-
-    /// Returns the longest TTL that an instance's records can have: its own or the default, limited by its lease.
-    private func longestTTL(of entry: Entry, default ttl: UInt32) -> Int64 {
-        let own = Int64(entry.registration?.ttl ?? 0)
-        guard let lease = registry.leaseInfo(of: entry) else { return own > 0 ? own : Int64(ttl) }
-        return min(own > 0 ? own : .max, (lease.lengthMilliseconds + 999) / 1000)
+        return entries.map { entry in
+            let lease: Int64? = registry.leaseInfo(of: entry)?.lengthMilliseconds
+            return caches.seconds(of: entry, leaseMilliseconds: lease, drainedAt: record.drain.since)
+        }.max() ?? 0
     }
 
     private func undrain(_ target: DrainRecord.Target, in namespace: Namespace) async throws(APIError) -> HTTPResponse {

@@ -3,6 +3,7 @@ import Basics
 import DNSServer
 package import FeatureAPI
 import HTTPServer
+import RegistryStore
 package import Settings
 
 /// Serves the native HTTP API, and the status and metrics of the server.
@@ -29,7 +30,10 @@ package struct NativeAPIFeature: Feature {
             feed: EventFeed(registry: registry, counters: counters, names: names), names: names, health: health,
             cache: server.responses
         ).addRoutes(to: &routes)
-        HealthAPI(registry: registry, writer: writer, health: health) { view.configuration.ttl }.addRoutes(to: &routes)
+        let caches = CacheLifetimes(defaultTTL: server.plan.dns.ttl, clock: server.clock)
+        registry.addRecorder(caches)
+        server.add(caches)
+        HealthAPI(registry: registry, writer: writer, health: health, caches: caches).addRoutes(to: &routes)
         PoliciesAPI(registry: registry, writer: writer).addRoutes(to: &routes)
         PrometheusAPI(registry: registry, writer: writer, cache: server.responses).addRoutes(to: &routes)
         RecordsAPI(registry: registry, writer: writer).addRoutes(to: &routes)

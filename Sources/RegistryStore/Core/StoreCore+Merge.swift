@@ -309,6 +309,7 @@ extension StoreCore {
                 : previous?.lease == lease.id || leases.attached(slot).isEmpty
             guard isFree else { return (nil, LeaseDeadlines.none) }
             batch.slotsToRelease.removeAll { $0 == slot }
+            if leases.length(slot) != lease.milliseconds { batch.changed.append(leases.record(slot)) }
             guard leases.claimOwnership(slot, of: version), restarts else { return (lease.id, slot) }
             // The new owner does not know of the last renewal here, which may be later than its takeover.
             if ownerNode != 0, let previous, previous.deadlineSlot == slot, isRenewedLocally(previous, now: now) {

@@ -1,11 +1,15 @@
-/// Records who changed what. Like a `RegistryObserver`, it is called under the store's lock. It runs in the writer's
-/// task, so it can read `WriteAuthor.current`.
+/// Records changes with their leases. Like a `RegistryObserver`, it is called under the store's lock. It runs in the
+/// writer's task, so it can read `WriteAuthor.current`.
 package protocol ChangeRecorder: AnyObject, Sendable {
     /// - Parameter leases: Returns the leases before and after a change of the batch.
     func record(_ batch: ChangeBatch, leases: (Change) -> (previous: LeaseTerms?, current: LeaseTerms?))
     /// Called in a mirror before this node sends a write to the external store. Its change arrives later, and only if
     /// the write succeeds.
     func expect(_ write: ExpectedWrite)
+}
+
+extension [any ChangeRecorder] {
+    func expect(_ write: ExpectedWrite) { for recorder in self { recorder.expect(write) } }
 }
 
 /// What is needed to grant a lease again.
@@ -32,12 +36,13 @@ package enum ExpectedWrite: Sendable {
 
 extension Registry {
     /// Passes all later changes to a recorder.
-    package func setRecorder(_ recorder: any ChangeRecorder) { locked { $0.recorder = recorder } }
+    package func addRecorder(_ recorder: any ChangeRecorder) { locked { $0.recorders.append(recorder) } }
 
     /// Announces writes that reach the external store without `plan`.
     package func expect(_ writes: [ExpectedWrite]) {
-        guard !writes.isEmpty, let recorder = locked({ $0.recorder }) else { return }
-        for write in writes { recorder.expect(write) }
+        guard !writes.isEmpty else { return }
+        let recorders: [any ChangeRecorder] = locked { $0.recorders }
+        for write in writes { recorders.expect(write) }
     }
 
     /// Returns whether an operation has reached this node.

@@ -265,7 +265,7 @@ class Limits(CommandTest):
 
 class DrainWait(CommandTest):
     def test_the_time_is_the_longest_ttl(self):
-        server = self.server("--ttl", "700")
+        server, hosts = self.server("--ttl", "700"), iter(range(1, 255))
         for fields, seconds in (
             ({"lease": "never"}, 700),
             ({"lease": "never", "ttl_answer": 900}, 900),
@@ -273,7 +273,7 @@ class DrainWait(CommandTest):
             ({"lease": 40, "ttl_answer": 900}, 40),
             ({"checks": [{"type": "ttl", "ttl": "20s"}]}, 20),
         ):
-            instance_id = server.register("web", "10.0.0.1:80", **fields)
+            instance_id = server.register("web", f"10.0.1.{next(hosts)}:80", **fields)
             self.assertEqual(server.call("PUT", f"/api/v1/instances/{instance_id}/drain")["cache_seconds"], seconds)
             self.regdns(server, "undrain", f"web/{instance_id}")
         server.register("db", "10.0.0.1:81", lease=120)

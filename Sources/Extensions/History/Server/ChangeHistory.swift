@@ -37,7 +37,7 @@ package final class ChangeHistory: Service, ServerPart {
         log = AuditLog(logger: logger)
         recorder = HistoryRecorder(
             of: registry, store: store, log: log, maxExpected: Self.maxExpectedWrites, clock: clock)
-        registry.setRecorder(recorder)
+        registry.addRecorder(recorder)
     }
 
     package func run() async throws {

@@ -58,6 +58,8 @@ final class InstanceTable: Sendable {
     private struct Lease {
         let id: LeaseID
         let milliseconds: Int64
+        /// The length in the value. `milliseconds` is greater if the key's expiry is later.
+        let requestedMilliseconds: Int64
         /// For a suspended lease, the time of its last renewal in Unix milliseconds.
         let suspendedSince: Int64?
     }
@@ -257,9 +259,12 @@ final class InstanceTable: Sendable {
     ) -> Lease? {
         let milliseconds = max(content.leaseMilliseconds, remaining ?? 0)
         guard milliseconds > 0 else { return nil }
-        if known == nil { state.lastLease += 1 }
+        // As in the other stores, a shorter lease is a change of the entry, which observers must see.
+        let id: LeaseID? = known.flatMap { content.leaseMilliseconds < $0.requestedMilliseconds ? nil : $0.id }
+        if id == nil { state.lastLease += 1 }
         return Lease(
-            id: known?.id ?? LeaseID(state.lastLease), milliseconds: milliseconds,
+            id: id ?? LeaseID(state.lastLease), milliseconds: milliseconds,
+            requestedMilliseconds: content.leaseMilliseconds,
             suspendedSince: remaining == nil ? content.outOfServiceRenewal : nil)
     }
 

@@ -1,0 +1,126 @@
+import DNSServer
+package import Metrics
+package import RegistryStore
+package import ServerRuntime
+package import Settings
+import Synchronization
+
+/// Knows how long DNS caches may hold an instance's records, including those that were served with an earlier TTL.
+package final class CacheLifetimes: ChangeRecorder, ServerPart {
+    /// Times are in Unix milliseconds.
+    private struct State {
+        var defaultTTL: UInt32
+        /// When the records that were served with an earlier `defaultTTL` expire.
+        var formerDefaultExpiry: Int64 = 0
+        /// When the records of a changed or deleted instance expire, by `Entry.endpointHash`.
+        var expiries: [Int: Int64] = [:]
+        /// The latest of a namespace's expiries that did not fit. It applies to all of its instances.
+        var overflowExpiries: [Namespace: Int64] = [:]
+        var overflows: Int = 0
+        var prunedAt: Int64 = 0
+    }
+
+    private static let pruneMilliseconds: Int64 = 10_000
+
+    private let limit: Int
+    private let clock: RegistryClock
+    private let state: Mutex<State>
+
+    /// - Parameter defaultTTL: The TTL in seconds of an instance that has neither its own nor a lease.
+    init(defaultTTL: UInt32, clock: RegistryClock, limit: Int = 16_384) {
+        self.limit = limit
+        self.clock = clock
+        state = Mutex(State(defaultTTL: defaultTTL))
+    }
+
+    /// Returns how much longer caches may hold the records of an instance.
+    ///
+    /// - Parameter drainedAt: When it stopped resolving, in Unix milliseconds.
+    func seconds(of entry: Entry, leaseMilliseconds: Int64?, drainedAt: Int64) -> Int64 {
+        let now: Int64 = clock.unixMilliseconds()
+        let expiry: Int64 = state.withLock { state in
+            let usesDefault: Bool = leaseMilliseconds == nil && entry.registration?.ttl == 0
+            return max(
+                min(now, drainedAt) + entry.longestTTLMilliseconds(lease: leaseMilliseconds, default: state.defaultTTL),
+                usesDefault ? state.formerDefaultExpiry : 0, state.expiries[entry.endpointHash] ?? 0,
+                state.overflowExpiries[entry.namespace] ?? 0)
+        }
+        return (max(now, expiry) - now + 999) / 1000
+    }
+
+    package func record(_ batch: ChangeBatch, leases: (Change) -> (previous: LeaseTerms?, current: LeaseTerms?)) {
+        // No TTL outlasts a lease, so an expiry leaves nothing in caches.
+        for change in batch.changes where change.contentChanged && change.kind != .expiry {
+            guard let previous = change.previous, previous.isVisibleInstance else { continue }
+            let terms = leases(change)
+            state.withLock { state in
+                let ttl: UInt32 = state.defaultTTL
+                let before = previous.longestTTLMilliseconds(lease: terms.previous?.milliseconds, default: ttl)
+                let after = change.current?.longestTTLMilliseconds(lease: terms.current?.milliseconds, default: ttl)
+                if before > after ?? 0 { remember(previous, for: before, isDeleted: after == nil, &state) }
+            }
+        }
+    }
+
+    package func expect(_ write: ExpectedWrite) {}
+
+    private func remember(_ entry: Entry, for milliseconds: Int64, isDeleted: Bool, _ state: inout State) {
+        let now: Int64 = clock.unixMilliseconds()
+        if abs(now - state.prunedAt) >= Self.pruneMilliseconds {
+            state.expiries = state.expiries.filter { $0.value > now }
+            state.overflowExpiries = state.overflowExpiries.filter { $0.value > now }
+            state.prunedAt = now
+        }
+        let expiry: Int64 = min(now, entry.health?.drain?.since ?? now) + milliseconds
+        let hash: Int = entry.endpointHash
+        // Few deleted instances return with a lower TTL, so they get only half of the room.
+        guard state.expiries[hash] != nil || state.expiries.count < (isDeleted ? limit / 2 : limit) else {
+            state.overflows += 1
+            guard !isDeleted else { return }
+            state.overflowExpiries[entry.namespace] = max(expiry, state.overflowExpiries[entry.namespace] ?? 0)
+            return
+        }
+        state.expiries[hash] = max(expiry, state.expiries[hash] ?? 0)
+    }
+
+    package func prepare(_ change: SettingChange) throws(UserError) -> SettingChange.Step? {
+        guard change.concerns(DNSSettings.ttl.spec) else { return nil }
+        let ttl: UInt32 = try DNSConfiguration(change.values).ttl
+        return { [self] in
+            state.withLock { state in
+                let expiry: Int64 = clock.unixMilliseconds() + 1000 * Int64(state.defaultTTL)
+                state.formerDefaultExpiry = max(state.formerDefaultExpiry, expiry)
+                state.defaultTTL = ttl
+            }
+        }
+    }
+
+    package func metrics() -> [MetricFamily] {
+        [
+            .counter(
+                "regdns_health_former_ttl_overflows_total",
+                "Lowered TTLs and deletes that did not fit into the table from which drains compute their wait.",
+                state.withLock { $0.overflows })
+        ]
+    }
+}
+
+extension Entry {
+    /// Identifies what a cached response shows of an instance, which may return under another ID. A collision only
+    /// lengthens a wait.
+    fileprivate var endpointHash: Int {
+        var hasher = Hasher()
+        hasher.combine(namespace)
+        hasher.combine(indexedService)
+        hasher.combine(host)
+        hasher.combine(registration?.port)
+        return hasher.finalize()
+    }
+
+    /// Returns the longest TTL that the records can have: the instance's own or the default, limited by its lease.
+    fileprivate func longestTTLMilliseconds(lease: Int64?, default seconds: UInt32) -> Int64 {
+        let own = 1000 * Int64(registration?.ttl ?? 0)
+        guard let lease else { return own > 0 ? own : 1000 * Int64(seconds) }
+        return min(own > 0 ? own : 1000 * Int64(Int32.max), lease)
+    }
+}
