@@ -129,9 +129,11 @@ package final class GossipNode: Sendable {
     /// Returns all known members, including this node, sorted by name.
     package func members() async throws(GossipNodeError) -> [Member] { try await on { $0.core.members } }
 
-    /// Returns the members, and what their lists show about this node, as of the same moment.
-    func membership() async throws(GossipNodeError) -> (members: [Member], standing: Standing) {
-        try await on { ($0.core.members, $0.core.standing) }
+    /// Returns the members, what their lists show about this node, and their round-trip times, as of the same moment.
+    func membership() async throws(GossipNodeError) -> (
+        members: [Member], standing: Standing, roundTrips: [NodeName: TimeAmount]
+    ) {
+        try await on { ($0.core.members, $0.core.standing, $0.roundTrips.last) }
     }
 
     /// Advertises another address. The sockets must be bound to all interfaces.

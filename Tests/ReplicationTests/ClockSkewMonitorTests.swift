@@ -22,6 +22,23 @@ struct ClockSkewMonitorTests {
     }
 
     @Test(
+        "Only a delay that affects every message is discounted",
+        arguments: [
+            ([7_000, 7_000, 7_000], 0, 0), ([1, 1, 1], 7_000, 0), ([1_000, 1_000, 1_000], 0, -6_000),
+            ([0, 0, 9_000], 0, -7_000),
+        ] as [([Int64], Int64, Int64)])
+    func delays(roundTrips: [Int64], queueDelay: Int64, offset: Int64) {
+        var watch = ClockSkewMonitor(allowsSkew: false)
+        watch.queueDelay = queueDelay
+        for (second, roundTrip) in roundTrips.enumerated() {
+            let now = Self.moment(1_000 * Int64(second))
+            watch.roundTrips["p"] = roundTrip
+            watch.recordSample(from: "p", sentUnix: now.unix - 7_000, now: now)
+        }
+        #expect(watch.offset(now: Self.moment(3_000)) == offset)
+    }
+
+    @Test(
         "The median of the peers' offsets decides the verdict",
         arguments: [
             ([], ClockSkewMonitor.Verdict.fine), ([500], .fine), ([-500], .fine), ([501], .warn(offset: 501)),

@@ -30,6 +30,10 @@ package struct ClockSkewMonitor: Sendable {
 
     /// Whether to allow writes regardless of skew (`--allow-skew`).
     var allowsSkew: Bool
+    /// The latest round-trip time to each peer, in milliseconds.
+    var roundTrips: [String: Int64] = [:]
+    /// How long the messages that are being handled have waited in this process, in milliseconds.
+    var queueDelay: Int64 = 0
     private var samples: [String: [Sample]] = [:]
     private var isFenced = false
     /// Since when each peer has accepted writes, in monotonic milliseconds. Nil until the driver has reported them.
@@ -55,6 +59,8 @@ package struct ClockSkewMonitor: Sendable {
         let difference: Int64
         /// Whether the message may have waited in a queue, so that it says nothing about the clocks.
         let mayBeDelayed: Bool
+        /// How long the message may have been on its way, in milliseconds. Nil until a round trip has been measured.
+        let maxDelay: Int64?
     }
 
     package init(allowsSkew: Bool, node: String = "") {
@@ -80,7 +86,10 @@ package struct ClockSkewMonitor: Sendable {
         let isLate = offset(of: difference.partialValue, now: now).map { $0 < -Self.fenceAt } ?? false
         let mayBeDelayed = isLate && !recordLateMessage(at: now.monotonic)
         var window = recent(samples[peer] ?? [], now: now.monotonic).suffix(Self.maxSamples - 1)
-        window.append(Sample(at: now.monotonic, difference: difference.partialValue, mayBeDelayed: mayBeDelayed))
+        window.append(
+            Sample(
+                at: now.monotonic, difference: difference.partialValue, mayBeDelayed: mayBeDelayed,
+                maxDelay: roundTrips[peer].map { $0 + queueDelay }))
         samples[peer] = Array(window)
     }
 
@@ -116,9 +125,13 @@ package struct ClockSkewMonitor: Sendable {
 
     /// Transit time makes a peer's clock seem behind, so the largest sample is the most accurate. But it may predate a
     /// backward step of that clock, so a peer counts as ahead only as far as its newest sample confirms.
+    ///
+    /// A slow link or an overloaded node delays every sample. Only the smallest delay is discounted, so that one slow
+    /// message cannot hide skew.
     private func offset(ofPeer samples: [Sample], now: Moment) -> Int64? {
         let samples = samples.filter { !$0.mayBeDelayed }
         guard let largest = samples.map(\.difference).max().flatMap({ offset(of: $0, now: now) }) else { return nil }
+        if largest < 0 { return min(0, largest + (samples.compactMap(\.maxDelay).min() ?? 0)) }
         let newest = samples.last.flatMap { offset(of: $0.difference, now: now) } ?? largest
         return min(largest, max(newest, 0))
     }

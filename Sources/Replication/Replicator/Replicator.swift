@@ -127,6 +127,8 @@ package struct Replicator: Sendable {
             hasLeft = true
             feed(.leaving)
         case .preserve(let rules): leaseManager.setPreservation(rules)
+        case .roundTrips(let times): clocks.roundTrips = times
+        case .queued(let milliseconds): clocks.queueDelay = milliseconds
         case .allowSkew(let isAllowed): clocks.allowsSkew = isAllowed
         }
         defer { effects = [] }

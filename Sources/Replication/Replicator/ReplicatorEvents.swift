@@ -12,6 +12,10 @@ package enum ReplicatorEvent: Sendable {
     case neverSyncedPeers([String])
     /// The peers that advertise that they accept writes, and those that refuse them because of their clocks.
     case writablePeers([String], fenced: [String])
+    /// The latest round-trip time to each peer, in milliseconds.
+    case roundTrips([String: Int64])
+    /// How long the following messages have waited since they arrived.
+    case queued(milliseconds: Int64)
     /// What the peers' member lists show about this node.
     case standing(Standing)
     /// A peer acked a probe only over a stream, so its announcements and digests may not arrive.

@@ -10,6 +10,7 @@ final class MessageInbox: Sendable {
         var messages: [[UInt8]] = []
         var bytes = 0
         var dropped = 0
+        var firstArrival: Int64 = 0
     }
 
     private let state = Mutex(State())
@@ -21,12 +22,14 @@ final class MessageInbox: Sendable {
 
     var dropped: Int { state.withLock { $0.dropped } }
 
-    func add(_ message: [UInt8]) {
+    /// - Parameter now: The monotonic time in milliseconds.
+    func add(_ message: [UInt8], now: Int64) {
         let isQueued = state.withLock { state in
             guard state.messages.count < Self.maxMessages, state.bytes + message.count <= Self.maxBytes else {
                 state.dropped += 1
                 return false
             }
+            if state.messages.isEmpty { state.firstArrival = now }
             state.messages.append(message)
             state.bytes += message.count
             return true
@@ -34,10 +37,10 @@ final class MessageInbox: Sendable {
         if isQueued { arrivalsContinuation.yield() }
     }
 
-    func takeAll() -> [[UInt8]] {
+    func takeAll() -> (messages: [[UInt8]], firstArrival: Int64) {
         state.withLock { state in
             defer { (state.messages, state.bytes) = ([], 0) }
-            return state.messages
+            return (state.messages, state.firstArrival)
         }
     }
 }

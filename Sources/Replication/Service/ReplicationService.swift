@@ -1,5 +1,6 @@
 package import Logging
 package import Memberlist
+import NIOCore
 package import RegistryStore
 import Synchronization
 
@@ -68,7 +69,7 @@ package final class ReplicationService: GossipApplication {
     // MARK: GossipApplication
 
     package func receive(_ message: [UInt8], from sender: GossipAddress) -> Bool {
-        inbox.add(message)
+        inbox.add(message, now: clock.monotonicMilliseconds())
         // The replicator forwards new operations through its own queue.
         return false
     }
@@ -106,7 +107,9 @@ package final class ReplicationService: GossipApplication {
 
     private func readMessages(_ node: GossipNode) async {
         for await _ in inbox.arrivals {
-            step(inbox.takeAll().map { .message($0) }, node)
+            let (messages, firstArrival) = inbox.takeAll()
+            let wait: ReplicatorEvent = .queued(milliseconds: max(0, clock.monotonicMilliseconds() - firstArrival))
+            if !messages.isEmpty { step([wait] + messages.map { .message($0) }, node) }
             // The loop does not suspend while messages keep arriving.
             await Task.yield()
         }
@@ -133,8 +136,9 @@ package final class ReplicationService: GossipApplication {
     }
 
     private func refreshPeers(_ node: GossipNode) async {
-        guard let (members, standing) = try? await node.membership() else { return }
+        guard let (members, standing, measured) = try? await node.membership() else { return }
         var addresses: [String: GossipAddress] = [:]
+        var roundTrips: [String: Int64] = [:]
         var peers: [(name: String, capabilities: NodeCapabilities)] = []
         let own: GossipAddress = node.address
         // A member that is listed at this node's address has not been there since this node got it.
@@ -142,6 +146,7 @@ package final class ReplicationService: GossipApplication {
             guard ReplicationTags.isPeer(member), let name = String(validating: member.name.bytes, as: UTF8.self)
             else { continue }
             addresses[name] = member.address
+            roundTrips[name] = measured[member.name].map { $0.nanoseconds / 1_000_000 }
             peers.append((name, NodeCapabilities(member)))
         }
         func names(where isIncluded: (NodeCapabilities) -> Bool) -> [String] {
@@ -150,6 +155,7 @@ package final class ReplicationService: GossipApplication {
         let events: [ReplicatorEvent] = [
             .fullPeers(names { !$0.can(.trackLeases) }), .neverSyncedPeers(names(where: \.hasNeverSynced)),
             .writablePeers(names { $0.can(.acceptWrites) }, fenced: names(where: \.isFenced)), .standing(standing),
+            .roundTrips(roundTrips),
         ]
         step(events, node)
         setPeers(addresses, ready: names(where: \.isReady), node)
