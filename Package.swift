@@ -109,7 +109,8 @@ let featureAPI: [Target] = [
     module(
         "FeatureAPI",
         [
-            "APISupport", "CommandSupport", "DNSServer", "DNSWire", "GRPC", "HTTPServer", "HealthChecks", "JSON",
+            "APISupport", "CommandSupport", "DNSClient", "DNSServer", "DNSWire", "GRPC", "HTTPServer", "HealthChecks",
+            "JSON",
             "Metrics", "RegistryService", "RegistryStore", "ServerRuntime", "Settings", "Logging", "NIOCore",
             "ServiceLifecycle",
         ])
@@ -178,10 +179,10 @@ let features: [Target] = [
     module(
         "Features/ConsulAPI",
         [
-            "APISupport", "Basics", "CommandSupport", "DNSClient", "DNSServer", "DNSWire", "FeatureAPI", "Files",
+            "APISupport", "Basics", "CommandSupport", "DNSServer", "DNSWire", "FeatureAPI", "Files",
             "HTTPClient",
             "HTTPServer", "HealthChecks", "JSON", "Metrics", "RE2", "RegistryClient", "RegistryService",
-            "RegistryStore", "ServerRuntime", "Settings", "ArgumentParser", "Logging", "NIOCore", "NIOHTTP1",
+            "RegistryStore", "ServerRuntime", "Settings", "ArgumentParser", "Logging", "NIOHTTP1",
             "ServiceLifecycle",
         ]),
     module(

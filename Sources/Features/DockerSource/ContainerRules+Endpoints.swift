@@ -91,6 +91,17 @@ extension ContainerRules {
             let warning = "host name \(hostName) does not resolve; set \(flagPrefix)ip"
             return Endpoint(addresses: ["0.0.0.0"], port: binding.port, warning: warning)
         }
-        return Endpoint(addresses: [address], port: binding.port)
+        var endpoint = Endpoint(addresses: [address], port: binding.port)
+        guard self.address == nil, binding.isWildcard, Self.isLoopback(address) else { return endpoint }
+        switch loopbackHost {
+        case .accepted: break
+        case .replaced(let reachable): endpoint.addresses = [reachable]
+        case .reported:
+            endpoint.warning =
+                "host name \(hostName) resolves to \(address), which other machines cannot reach; set \(flagPrefix)ip"
+        }
+        return endpoint
     }
+
+    static func isLoopback(_ address: String) -> Bool { address.hasPrefix("127.") || address == "::1" }
 }

@@ -23,10 +23,17 @@ package struct ContainerRules: Hashable, Sendable {
         }
     }
 
+    /// What happens if the host name resolves to loopback, as it does on Debian.
+    enum LoopbackHost: Hashable, Sendable {
+        case accepted, reported
+        case replaced(by: String)
+    }
+
     /// The host name, used as the prefix of instance IDs.
     package var hostName: String
     /// `-ip`: the address of all published ports.
     var address: String?
+    var loopbackHost: LoopbackHost = .reported
     /// `-internal`: registers container ports instead of published ports.
     var isInternal = false
     /// `-explicit`: registers only ports that have a `SERVICE_NAME`.

@@ -29,7 +29,7 @@ package struct DockerDiscovery: DiscoverySource {
         } willDeregister: { [registry = context.registry, monitor = context.health.downServices] id in
             if let entry = registry.entry(namespace: .default, id: id) { monitor.report(entry, cause: .check) }
         }
-        let catalog = DockerFeed(configuration, clock: context.clock, checks: checks)
+        let catalog = DockerFeed(configuration.served(at: context.address), clock: context.clock, checks: checks)
         var source = RunningSource(follower: context.makeFollower(catalog, rules), location: "\(configuration.origin)")
         source.reload = { [logger = context.logger] in configuration.tls?.reload(logger) }
         source.metrics = {

@@ -123,6 +123,7 @@ package struct DockerSourceConfiguration: Sendable {
                 remedy: "use comma-separated tags with placeholders such as {{.Config.Hostname}}")
         }
         hostAddress = try Self.address(DockerSettings.hostAddress, values)
+        if hostAddress != nil { containers.loopbackHost = .accepted }
 
         lease = try Self.time(DockerSettings.lease, values) ?? 60_000
         renewal = try Self.time(DockerSettings.renewal, values) ?? lease / 3
@@ -137,6 +138,17 @@ package struct DockerSourceConfiguration: Sendable {
         retainsFailed = values.value(DockerSettings.deregister) == "on-success"
         let isLeaseSet = values.entry(DockerSettings.lease.spec.name)?.origin != .byDefault
         failedRetention = isLeaseSet ? lease : nil
+    }
+
+    /// Returns the configuration for a node that clients reach at an address.
+    func served(at address: String) -> DockerSourceConfiguration {
+        var configuration: DockerSourceConfiguration = self
+        if ContainerRules.isLoopback(address) {
+            configuration.containers.loopbackHost = .accepted
+        } else if hostAddress == nil, origin.socketPath != nil {
+            configuration.containers.loopbackHost = .replaced(by: address)
+        }
+        return configuration
     }
 
     /// Returns the engine's URL and the setting or variable that it came from, or nil if no engine is configured.

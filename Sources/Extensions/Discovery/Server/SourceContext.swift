@@ -1,3 +1,4 @@
+import APISupport
 package import DNSServer
 import FeatureAPI
 package import HealthChecks
@@ -10,6 +11,8 @@ import ServerRuntime
 package struct SourceContext: Sendable {
     /// The name of this node.
     package let node: String
+    /// The IP address at which clients reach this node. It is loopback if the node serves only its own machine.
+    package let address: String
     package let logger: Logger
     package let registry: Registry
     package let writer: any RegistryWriter
@@ -22,6 +25,7 @@ package struct SourceContext: Sendable {
 
     init(_ server: Server, _ services: SharedServices) {
         node = server.context.node
+        address = server.plan.reachableAddress(among: server.plan.dns.listen + server.plan.http.endpoints)
         logger = server.context.logs.logger("catalogs")
         registry = server.registry
         writer = services.writer

@@ -83,10 +83,8 @@ package struct ConsulFeature: Feature {
     /// Returns how this node describes itself to Consul clients. Each result has a member list of its own.
     private func makeAgent(_ plan: ServerPlan) -> ConsulAgent {
         // Nodes that share a store have no gossip address, and their APIs may be on loopback.
-        let dns: [String] = plan.store.externalName == nil ? [] : plan.dns.listen.map(\.host)
-        let address: String =
-            plan.advertisedAddress
-            ?? ConsulAgent.defaultAddress(listeners: plan.http.endpoints.map(\.host) + dns, gossip: plan.gossipAddress)
+        let dns: [SocketEndpoint] = plan.store.externalName == nil ? [] : plan.dns.listen
+        let address: String = plan.reachableAddress(among: plan.http.endpoints + dns)
         let agent = ConsulAgent(
             node: plan.runtime.node, address: address, datacenter: datacenter,
             version: BuildInfo.version, dnsTTL: plan.dns.ttl)

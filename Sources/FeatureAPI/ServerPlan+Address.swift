@@ -1,17 +1,17 @@
 import DNSClient
 import NIOCore
+import ServerRuntime
+package import Settings
 
-extension ConsulAgent {
-    /// Chooses the node's address if it has no `--advertise`. Services that register without an address get it too.
+extension ServerPlan {
+    /// Returns the IP address at which other machines reach this one. Loopback is the last resort.
     ///
-    /// Other machines use this address, so loopback is the last resort.
-    ///
-    /// - Parameters:
-    ///   - listeners: The listen addresses in order of preference, without ports.
-    ///   - gossip: The address at which other members reach this node, if it has joined a cluster.
-    package static func defaultAddress(listeners: [String], gossip: String?) -> String {
+    /// - Parameter endpoints: The listen addresses to choose from without `--advertise`, in order of preference.
+    package func reachableAddress(among endpoints: [SocketEndpoint]) -> String {
+        if let advertisedAddress { return advertisedAddress }
+        let listeners: [String] = endpoints.map(\.host)
         let specific = listeners.filter { !["0.0.0.0", "::"].contains($0) }
-        var candidates = specific + [gossip].compactMap(\.self)
+        var candidates = specific + [gossipAddress].compactMap(\.self)
         if specific.isEmpty || specific.count < listeners.count {
             let addresses = (try? System.interfaceAddresses()) ?? []
             candidates += addresses.filter { $0.protocol == .inet }.compactMap(\.ipAddress)
