@@ -69,8 +69,8 @@ struct AffectedNames {
         }
     }
 
-    /// Adds the names of these zones that `addAll` does not find: derived, dynamic and reserved names, the reverse
-    /// names of instances, and the names from hosts files.
+    /// Adds the names of these zones that `addAll` does not find: derived, dynamic, reserved and unavailable names,
+    /// the reverse names of instances, and the names from hosts files.
     mutating func addNamesOutsideSubtrees(of zones: [ServedZone]) {
         let numbers = Set(zones.compactMap { resolver.zone(of: $0.authority.apex) })
         let needsPointers = zones.contains { ReverseName.mayEnclose($0.authority.apex) }
@@ -78,6 +78,7 @@ struct AffectedNames {
         resolver.view.readTree { tree in
             for name in tree.dynamic.names.keys { add(name, ifInZone: numbers) }
             for name in tree.reserved.listed ?? [] where resolver.node(of: name) == nil { add(name, ifInZone: numbers) }
+            for name in tree.unavailableCounts.keys { add(name, ifInZone: numbers) }
             for index in 0..<ViewTree.Index(tree.slotCount) {
                 for node in tree.derivedNodes(index) { add(node.name, ifInZone: numbers) }
                 guard needsPointers else { continue }

@@ -109,10 +109,15 @@ struct RecordSource {
             && stubs?.zone(for: name, includingDefault: true) == nil
     }
 
-    /// Whether a name belongs to a service without healthy instances and lies below a wildcard. A secondary would apply
-    /// the wildcard unless the name has a record.
+    /// Whether a name of a service, a tag or an instance has no healthy instance and lies below a wildcard. A secondary
+    /// would apply the wildcard unless the name has a record.
     private func needsShieldFromWildcard(_ name: [UInt8], in zone: ServedZone) -> Bool {
-        guard resolver.node(of: name) == nil, resolver.belongsToService(name) else { return false }
+        guard resolver.node(of: name) == nil else { return false }
+        guard resolver.belongsToService(name) else {
+            // The parent of such a name either exists or is shielded too, so no higher wildcard applies.
+            return resolver.view.readTree { $0.unavailableCounts[name] != nil }
+                && TreeName.parent(of: name).flatMap { resolver.wildcard(below: $0, in: zone) } != nil
+        }
         return sequence(first: name, next: TreeName.parent(of:)).dropFirst()
             .contains { $0.count >= zone.authority.apex.count && resolver.wildcard(below: $0, in: zone) != nil }
     }

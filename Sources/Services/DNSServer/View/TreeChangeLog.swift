@@ -20,6 +20,17 @@ extension ViewTree {
         let names = [name(of: index)] + derivedNodes(index).map(\.name)
         changeLog?.names.formUnion(names)
     }
+
+    /// Updates `unavailableCounts`, and logs the names that it gains or loses.
+    mutating func countUnavailableNames(after change: Change) {
+        for case (let entry?, let sign) in [(change.current, 1), (change.previous, -1)] where entry.isUnavailable {
+            for name in UnavailableNames.Index.queryNames(of: entry, entryNames, derivedNames) {
+                let before: Int = unavailableCounts[name] ?? 0
+                unavailableCounts[name] = before + sign > 0 ? before + sign : nil
+                if before == 0 || before + sign == 0 { changeLog?.names.insert(name) }
+            }
+        }
+    }
 }
 
 /// The Kubernetes services whose names a view has reserved. They are not in the registry, so a replica copies them.

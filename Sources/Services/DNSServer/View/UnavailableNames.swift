@@ -197,7 +197,7 @@ package final class UnavailableNames: Sendable {
         }
 
         /// Returns an entry's names, their ancestors up to the domain, and the names derived from both.
-        private static func queryNames(of entry: Entry, _ names: EntryNames, _ derived: DerivedNames) -> Set<[UInt8]> {
+        static func queryNames(of entry: Entry, _ names: EntryNames, _ derived: DerivedNames) -> Set<[UInt8]> {
             var found: Set<[UInt8]> = []
             for own in names.possibleNames(of: entry) {
                 var next: [UInt8]? = own

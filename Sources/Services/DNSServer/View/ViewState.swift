@@ -165,6 +165,7 @@ package struct ViewState {
         let now = clock.monotonicMilliseconds
         let changesZones: Bool = updateAbsentInstances(named, now: now)
         let changesSite: Bool = invalidateSiteChoice(after: named.change)
+        if unavailable == nil { tree.countUnavailableNames(after: named.change) }
         return unavailable?.apply(named, staysServed: staysServed, &tree, zones, now: now) == true || isVisible
             || changesZones || changesSite
     }

@@ -109,6 +109,9 @@ package struct ViewTree {
     var confined = ConfinedKeys()
     /// Nil unless this is the tree of a `ViewReplica`.
     package var changeLog: TreeChangeLog?
+    /// The number of failing or drained instances that would have each name. Only a replica fills it, which must
+    /// enumerate them and has no `UnavailableNames`.
+    package var unavailableCounts: [[UInt8]: Int] = [:]
     /// The routing policies (`ViewTree+Policies`).
     package var policies: [ServiceKey: RoutingPolicy] = [:]
     /// The services whose responses must be invalidated at the end of the current batch.
