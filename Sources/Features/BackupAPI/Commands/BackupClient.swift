@@ -82,19 +82,23 @@ struct BackupClient: Sendable {
 
     /// Returns one result for each operation.
     func send(
-        _ operations: [RestoreOperation], to namespace: String, service: String? = nil, isDryRun: Bool
+        _ operations: [RestoreOperation], to namespace: String, service: String? = nil, skipsSharedKeys: Bool = false,
+        isDryRun: Bool
     ) async throws(UserError) -> [RestoreResult] {
         let path =
             BackupAPI.restorePath + "?ns=\(PercentEncoding.part(namespace))&dry_run=\(isDryRun)"
             + (service.map { "&service=" + PercentEncoding.part($0) } ?? "")
+            + (skipsSharedKeys ? "&skip_shared=true" : "")
         let reply = try await server.send(
             .POST, path, type: "application/json", body: RestoreOperation.encode(operations))
         guard reply.status != 404 else { throw unsupported }
         // Invalid entries are reported in the results, so the server has rejected the parameter.
-        if reply.status == 400, service != nil {
+        if reply.status == 400, service != nil || skipsSharedKeys {
             throw UserError(
-                .refused, what: "--service",
-                why: "the server runs an earlier release, which cannot restore one service",
+                .refused, what: service == nil ? "--skip-shared-keys" : "--service",
+                why:
+                    "the server runs an earlier release, which cannot restore "
+                    + (service == nil ? "without those keys" : "one service"),
                 remedy: "use an upgraded node")
         }
         try server.accept(reply)

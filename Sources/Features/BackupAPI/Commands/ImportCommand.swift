@@ -38,6 +38,7 @@ struct ImportCommand: AsyncParsableCommand {
     @OptionGroup(title: "Server") var client: ClientOptions
 
     private var path: String { file ?? "-" }
+    private var canReadTwice: Bool { path != "-" && FileStatus(path)?.kind == .file }
 
     func run() async throws {
         let lease = try leaseOverride()
@@ -65,6 +66,10 @@ struct ImportCommand: AsyncParsableCommand {
         let size = path == "-" ? 0 : FileStatus(path)?.size ?? 0
         var failure: (any Error)?
         do {
+            if canReadTwice, isLossless, !isDryRun {
+                var firstPass = try LineReader(path: path)
+                try await importer.sendLateDrains(&firstPass)
+            }
             var count = 0
             try await importer.run(&lines) { bytesRead in
                 count += 1
@@ -143,6 +148,11 @@ struct ImportCommand: AsyncParsableCommand {
         }
         let more = count(.refused) - summary.rejections.count
         if more > 0 { StandardStreams.printError("regdns: \(inputName): \(more) more lines were refused") }
+        if summary.lateDrains > 0, !canReadTwice {
+            StandardStreams.printError(
+                "regdns: \(inputName): drains that follow their instances: \(summary.lateDrains); those resolve until "
+                    + "their drain is imported, unless you import from a file")
+        }
         if summary.leases > 0, !isDryRun {
             StandardStreams.printError(
                 "regdns: imported entries with a lease: \(summary.leases); they expire unless their services renew "

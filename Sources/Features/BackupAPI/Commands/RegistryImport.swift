@@ -1,3 +1,5 @@
+import Settings
+
 /// Writes entries to a server with concurrent requests.
 ///
 /// Unchanged entries without a lease are skipped, so resuming an interrupted import is fast.
@@ -26,6 +28,8 @@ struct RegistryImport {
         var rejections: [Rejection] = []
         /// The number of entries that expire unless they are renewed.
         var leases = 0
+        /// The number of new drains that follow a new instance or key.
+        var lateDrains: Int = 0
 
         /// The limit on stored rejections. `counts` still includes all of them.
         static let maxRejections = 1000
@@ -61,6 +65,7 @@ struct RegistryImport {
             // The instance ID that each request in flight claims, by the ID of its entry.
             var inFlight: [EntryID: String?] = [:]
             var (lastKind, wasLarge): (EntryID.Kind?, Bool) = (nil, false)
+            var hasNewInstances: Bool = false
             while let line = try await lines.next() {
                 progress(lines.bytesRead)
                 guard let entry = read(line) else { continue }
@@ -84,6 +89,8 @@ struct RegistryImport {
                     continue
                 }
                 let outcome = replaceExisting(by: entry)
+                if outcome == .new, id.kind == .instance || id.kind == .key { hasNewInstances = true }
+                if outcome == .new, id.kind == .drain, hasNewInstances { summary.lateDrains += 1 }
                 if entry.lease.expires { summary.leases += 1 }
                 guard outcome != .unchanged, !isDryRun else {
                     record((id, outcome, nil))
@@ -97,6 +104,20 @@ struct RegistryImport {
                 }
             }
             while let result = try await group.next() { record(result) }
+        }
+    }
+
+    /// Writes the drains that follow the instances, as in the export of a scoped token, so that those never resolve.
+    /// `run` writes them again, and reports any that are invalid or refused.
+    func sendLateDrains(_ lines: inout LineReader) async throws(UserError) {
+        var followsInstances: Bool = false
+        while let line = try await lines.next() {
+            guard let text = line.text else { continue }
+            if text.starts(with: #"{"instance""#.utf8) || text.starts(with: #"{"key"#.utf8) { followsInstances = true }
+            guard followsInstances, text.starts(with: #"{"drain""#.utf8), let entry = try? SavedEntry(line: text),
+                entry.id.kind == .drain, existing[entry.id.hashValue] == nil
+            else { continue }
+            _ = try await upload.send(entry)
         }
     }
 

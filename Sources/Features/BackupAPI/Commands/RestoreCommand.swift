@@ -39,13 +39,18 @@ struct RestoreCommand: AsyncParsableCommand {
     @Flag(help: "Also delete permanent entries that are not in the backup, in the backup's namespaces only.")
     var prune = false
 
-    @Flag(help: "Prune without a confirmation prompt.") var yes = false
+    @Flag(help: "With an etcd store, skip the keys outside --path-prefix, which other applications may own.")
+    var skipSharedKeys: Bool = false
+
+    @Flag(help: "Do not prompt before pruning or changing shared etcd keys.") var yes = false
 
     @OptionGroup(title: "Server") var client: ClientOptions
 
+    private var canPrompt: Bool { file != "-" && TerminalDevice.isTerminal(STDIN_FILENO) }
+
     func run() async throws {
         let needsConfirmation = prune && !yes && !dryRun
-        if needsConfirmation, file == "-" || !TerminalDevice.isTerminal(STDIN_FILENO) {
+        if needsConfirmation, !canPrompt {
             throw UserError(
                 what: "--prune", why: "needs confirmation, but standard input is not available for a prompt",
                 remedy: "review the deletions with --dry-run, then add --yes")
@@ -53,7 +58,7 @@ struct RestoreCommand: AsyncParsableCommand {
         let backup = try await BackupFile(path: file, prunes: prune)
         let plans = try limitedToService(selectedPlans(of: backup))
         let server = try await BackupClient(client)
-        var restore = RestoreRun(client: server, plans: plans)
+        var restore = RestoreRun(client: server, plans: plans, skipsSharedKeys: skipSharedKeys)
         StandardStreams.printError(
             PlainText.oneLine("verified the backup of node \(backup.header.node) from \(backup.header.created)"))
         let revocations: [Revocation] = backup.header.revocations.filter {
@@ -73,6 +78,7 @@ struct RestoreCommand: AsyncParsableCommand {
                 .refused, what: "restore", why: "the server cannot accept \(rejected) of the entries",
                 remedy: "nothing was changed")
         }
+        try warnAboutSharedKeys(restore.count(where: \.result.changesSharedKey), preview)
         guard !dryRun else { return }
         if needsConfirmation, restore.count(.deleted) > 0 { try confirm(restore.count(.deleted), preview) }
 
@@ -88,6 +94,25 @@ struct RestoreCommand: AsyncParsableCommand {
                 .refused, what: "restore", why: "the server refused \(failed) of the entries",
                 remedy: "the others were restored, so fix the cause and run it again")
         }
+        // Not an error, because a cluster with loopback checks is restored by running the command on each node.
+        let omitted: Int = restore.count(where: \.isOmitted)
+        guard omitted > 0 else { return }
+        let notice = UserError(
+            what: "restore", why: "is incomplete, because it skipped \(omitted) of the backup's entries",
+            remedy: "the output has the reason for each")
+        StandardStreams.printError(notice.description)
+    }
+
+    /// Without a terminal the restore continues, because the keys may as well be those of regdns's own etcd clients.
+    private func warnAboutSharedKeys(_ count: Int, _ preview: RestoreReport) throws(UserError) {
+        guard count > 0 else { return }
+        let notice = UserError(
+            what: "restore", why: "rolls back \(count) etcd \(count == 1 ? "key" : "keys") outside --path-prefix",
+            remedy: "add --skip-shared-keys if other applications use the etcd cluster")
+        StandardStreams.printError(notice.description)
+        guard canPrompt, !yes, !dryRun else { return }
+        preview.printToStandardError(where: \.result.changesSharedKey)
+        try confirm("Roll back these keys too?")
     }
 
     private func selectedPlans(of backup: BackupFile) throws(UserError) -> [RestorePlan] {
@@ -131,7 +156,11 @@ struct RestoreCommand: AsyncParsableCommand {
 
     private func confirm(_ count: Int, _ preview: RestoreReport) throws(UserError) {
         preview.printToStandardError { $0.outcome == .deleted }
-        StandardStreams.error(Array("Delete \(count) \(count == 1 ? "entry" : "entries") on all nodes? [y/N] ".utf8))
+        try confirm("Delete \(count) \(count == 1 ? "entry" : "entries") on all nodes?")
+    }
+
+    private func confirm(_ prompt: String) throws(UserError) {
+        StandardStreams.error(Array("\(prompt) [y/N] ".utf8))
         let reply = PlainText.trimmed(readLine() ?? "") { $0.isWhitespace }
         guard ["y", "yes"].contains(reply.lowercased()) else {
             throw UserError(.refused, what: "restore", why: "cancelled", remedy: "nothing was changed")

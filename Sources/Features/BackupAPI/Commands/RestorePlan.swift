@@ -24,6 +24,17 @@ struct RestorePlan: Sendable {
             case .failed: .failed
             }
         }
+
+        /// Whether the server was left without the backup's version of the entry.
+        var isOmitted: Bool { outcome == .skipped && (intended == .created || intended == .updated) }
+
+        fileprivate func hasContent(of other: [UInt8]) -> Bool {
+            guard case .put(let line) = operation else { return false }
+            guard line != other, id.kind == .instance || id.kind == .drain else { return line == other }
+            // A line that cannot be parsed counts as different.
+            let hashes: [Int] = [line, other].compactMap { try? SavedEntry(line: $0).contentHash }
+            return hashes.count == 2 && hashes[0] == hashes[1]
+        }
     }
 
     /// The writes come first, so that a service whose instances are replaced is never left without one.
@@ -41,6 +52,8 @@ struct RestorePlan: Sendable {
     /// The writes in file order, then the deletions.
     private(set) var steps: [Step] = []
     private var indexOfWrite: [EntryID: Int] = [:]
+    /// With a `selection`, all drains of the backup. An older file does not show which of them are the service's.
+    private var savedDrains: Set<EntryID> = []
     /// The types of the backup's records, by owner name.
     private var recordTypes: [[UInt8]: Set<[UInt8]>] = [:]
 
@@ -71,6 +84,7 @@ struct RestorePlan: Sendable {
         var plan = RestorePlan(namespace: namespace, prunes: prunes)
         let selection = ServiceSelection(service, in: saved.map(\.entry))
         plan.selection = selection
+        plan.savedDrains = Set(steps.lazy.map(\.id).filter { $0.kind == .drain })
         for (entry, line) in saved where selection.includes(entry) { _ = plan.add(entry.id, line: line) }
         return plan
     }
@@ -83,8 +97,8 @@ struct RestorePlan: Sendable {
             steps[index].intended = .unchanged
             steps[index].isSent = false
         } else if let index = indexOfWrite[id] {
-            steps[index].intended = steps[index].operation == .put(line: line) ? .unchanged : .updated
-        } else if prunes || isReplaced(id) {
+            steps[index].intended = steps[index].hasContent(of: line) ? .unchanged : .updated
+        } else if prunes && !savedDrains.contains(id) || isReplaced(id) {
             steps.append(Step(id: id, operation: .delete(id), intended: .deleted))
         }
     }

@@ -9,16 +9,21 @@ struct RestoreRun {
     private static let logInterval: Duration = .seconds(5)
 
     private let client: BackupClient
+    private let skipsSharedKeys: Bool
     private let progress = ProgressLine()
     private var nextLogTime = ContinuousClock.now
     private(set) var plans: [RestorePlan]
 
-    init(client: BackupClient, plans: [RestorePlan]) {
+    init(client: BackupClient, plans: [RestorePlan], skipsSharedKeys: Bool) {
+        self.skipsSharedKeys = skipsSharedKeys
         self.client = client
         self.plans = plans
     }
 
     func count(_ outcome: RestorePlan.Outcome) -> Int { plans.reduce(0) { $0 + $1.count(outcome) } }
+    func count(where isIncluded: (RestorePlan.Step) -> Bool) -> Int {
+        plans.reduce(0) { $0 + $1.steps.count(where: isIncluded) }
+    }
 
     /// Compares the backup with the server and has the server validate every step. Changes nothing.
     mutating func prepare() async throws {
@@ -44,7 +49,7 @@ struct RestoreRun {
         if count(.failed) > 0, count(.deleted) > 0 {
             try await send([.write], isDryRun: false) { $0.outcome == .failed }
         }
-        // A scoped token can drain an instance only once that is restored.
+        // With a file or a server of 0.3.0, a scoped token can drain an instance only once that is restored.
         try await send([.write], isDryRun: false) { $0.outcome == .skipped && $0.id.kind == .drain }
     }
 
@@ -64,7 +69,8 @@ struct RestoreRun {
             let operations = batch.map { plans[index].steps[$0].operation }
             do throws(UserError) {
                 let results = try await client.send(
-                    operations, to: plans[index].namespace, service: plans[index].selection?.service, isDryRun: isDryRun
+                    operations, to: plans[index].namespace, service: plans[index].selection?.service,
+                    skipsSharedKeys: skipsSharedKeys, isDryRun: isDryRun
                 )
                 plans[index].record(results, for: batch)
             } catch {

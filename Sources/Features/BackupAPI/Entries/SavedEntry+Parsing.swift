@@ -66,12 +66,8 @@ extension SavedEntry {
                 lease = .seconds(Int64(seconds))
             }
             try self.init(instance: instance, id: id?.stringValue, details: details, lease: lease)
-            if let node = json.member("check_node") {
-                guard let name = node.stringValue, !name.isEmpty else {
-                    throw .expected("the name of a node in \"check_node\"")
-                }
-                checkNode = name
-            }
+            checkNode = try Self.node("check_node", json)
+            checkHome = try Self.node("check_home", json)
         } else if json.member("definition") != nil {
             self.init(kind: try Self.definition(json))
         } else if let key = try json.bytes("key") {
@@ -148,6 +144,12 @@ extension SavedEntry {
             key.scopedLevels = levels
         }
         return key
+    }
+
+    private static func node(_ field: String, _ json: JSONValue) throws(ParseError) -> String? {
+        guard let value = json.member(field) else { return nil }
+        guard let name = value.stringValue, !name.isEmpty else { throw .expected("the name of a node in \"\(field)\"") }
+        return name
     }
 
     private static func lease(_ json: JSONValue) throws(ParseError) -> Lease {

@@ -4,11 +4,12 @@ import JSON
 import RegistryStore
 
 extension DrainRecord {
-    /// The `drain` field of a line, in the format of `GET /api/v1/drains`.
+    /// The `drain` field of a line, in the format of `GET /api/v1/drains`, with the instance's service.
     var exported: JSONValue {
         let (field, name) = target.exported
         var fields: [(String, JSONValue)] = [(field, .string(drain.host ?? name)), ("reason", .string(drain.reason))]
         if drain.since > 0 { fields.append(("since", .string(CivilTime(unixMilliseconds: drain.since).rfc3339))) }
+        if let name = owner ?? service, !name.isEmpty { fields.append(("service", .string(name))) }
         return .object(fields)
     }
 
@@ -27,6 +28,11 @@ extension DrainRecord {
             since = time
         }
         self.init(target, reason: reason, since: since)
+        guard let value = json.member("service") else { return }
+        guard field == "instance", let service = value.stringValue, !service.isEmpty else {
+            throw .expected("the service of the drained instance in \"drain\".\"service\"")
+        }
+        owner = service
     }
 }
 

@@ -57,6 +57,8 @@ struct SavedEntry: Sendable {
     /// The node of an instance whose checks only that node can run, such as those of loopback addresses. Files of
     /// release 0.2.0 do not name it.
     var checkNode: String?
+    /// The home of checks that can move. No other node may probe an address on its container bridges.
+    var checkHome: String?
     /// `DirectoryMarker.services` of a directory with a TTL.
     var scopedServices: [String]?
 
@@ -157,6 +159,7 @@ struct SavedEntry: Sendable {
         case .instance(_, let details):
             return [("instance", body ?? .null)] + (details.map { [("details", $0.json)] } ?? [])
                 + (checkNode.map { [("check_node", JSONValue.string($0))] } ?? [])
+                + (checkHome.map { [("check_home", JSONValue.string($0))] } ?? [])
         case .definition(let service, let text):
             // A definition at the nesting limit would make the line itself too deep to parse.
             guard text.count <= Self.largeBytes,
@@ -210,9 +213,15 @@ struct SavedEntry: Sendable {
         text.starts(with: [0xEF, 0xBB, 0xBF]) ? Array(text.dropFirst(3)) : text
     }
 
-    /// A hash for comparing entries. It excludes a lease's length and ID, because the server may assign others.
+    /// A hash for comparing entries. It excludes what the server assigns: a lease's length and ID, the home of checks,
+    /// and the service of a drain.
     var contentHash: Int {
         var plain = self
+        plain.checkHome = nil
+        if case .drain(var record) = kind {
+            record.owner = nil
+            plain.kind = .drain(record)
+        }
         plain.replaceLease(with: lease.expires ? .serverDefault : .never)
         var content = Hasher()
         content.combine(lease.expires)

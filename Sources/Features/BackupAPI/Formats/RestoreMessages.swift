@@ -52,10 +52,13 @@ struct RestoreResult: Hashable, Sendable {
     let status: Status
     /// Why the operation was skipped or failed, or a warning about one that succeeded.
     let reason: String?
+    /// Whether the operation changes a key that may belong to another application of the etcd store.
+    let changesSharedKey: Bool
 
-    init(_ status: Status, reason: String? = nil) {
+    init(_ status: Status, reason: String? = nil, changesSharedKey: Bool = false) {
         self.status = status
         self.reason = reason
+        self.changesSharedKey = changesSharedKey
     }
 
     /// The body of a restore response, with one result per operation.
@@ -63,6 +66,7 @@ struct RestoreResult: Hashable, Sendable {
         let items = results.map { result -> JSONValue in
             var fields: [(String, JSONValue)] = [("status", .string(result.status.rawValue))]
             if let reason = result.reason { fields.append(("reason", .string(reason))) }
+            if result.changesSharedKey { fields.append(("shared", .bool(true))) }
             return .object(fields)
         }
         return JSONValue.object([("results", .array(items))]).serialized()
@@ -73,7 +77,9 @@ struct RestoreResult: Hashable, Sendable {
         guard let items = (try? JSONValue.parse(body))?.member("results")?.arrayValue else { return nil }
         let results = items.compactMap { item -> RestoreResult? in
             guard let status = item.member("status")?.stringValue.flatMap({ Status(rawValue: $0) }) else { return nil }
-            return RestoreResult(status, reason: item.member("reason")?.stringValue)
+            return RestoreResult(
+                status, reason: item.member("reason")?.stringValue,
+                changesSharedKey: item.member("shared") == .bool(true))
         }
         return items.count == count && results.count == count ? results : nil
     }

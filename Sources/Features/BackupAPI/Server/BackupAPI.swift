@@ -134,9 +134,13 @@ struct BackupAPI: Sendable {
 
     private func restore(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let failure = NamespaceWriter.restoreError
-        let query = try Self.query(of: invocation, allowing: ["ns", "dry_run", "service"], failing: failure.message)
+        let query = try Self.query(
+            of: invocation, allowing: ["ns", "dry_run", "service", "skip_shared"], failing: failure.message)
         guard let isDryRun = Bool(query["dry_run"] ?? "false") else {
             throw failure.with(detail: "dry_run: expected true or false")
+        }
+        guard let skipsSharedKeys = Bool(query["skip_shared"] ?? "false") else {
+            throw failure.with(detail: "skip_shared: expected true or false")
         }
         let tenant = try namespace(query["ns"], for: invocation, failing: failure.message) ?? .default
         let call = invocation.call
@@ -148,7 +152,8 @@ struct BackupAPI: Sendable {
         WriteAuthor.current?.note = "restore"
         let results = try await NamespaceWriter(
             api: self, tenant: tenant, isLocalClient: call.isFromLocalProgram, isDryRun: isDryRun,
-            isOperator: isOpen || invocation.visibility == .all, service: query["service"]
+            isOperator: isOpen || invocation.visibility == .all, service: query["service"],
+            skipsSharedKeys: skipsSharedKeys
         )
         .restore(operations)
         return HTTPResponse(

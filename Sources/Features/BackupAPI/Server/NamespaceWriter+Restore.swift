@@ -117,9 +117,11 @@ extension NamespaceWriter {
             return result
         case .drain(let record):
             guard !isDryRun else { return RestoreResult(.ok) }
-            // A backup has the drains of leased instances, but not the instances.
-            if ScopedAccess.current != nil, case .instance(let id) = record.target,
-                registry.entry(namespace: tenant, id: id) == nil
+            // The drain may be that of another service's leased instance, or from a file that names no service.
+            let put = Intent.put(
+                namespace: tenant.with(.health), key: record.target.key, value: .bytes(record.value), lease: .permanent)
+            if let access = ScopedAccess.current, case .instance(let id) = record.target,
+                registry.entry(namespace: tenant, id: id) == nil, (try? access.check([put])) == nil
             {
                 return RestoreResult(.skipped, reason: "a scoped token can drain only a registered instance")
             }
@@ -130,11 +132,12 @@ extension NamespaceWriter {
         case .record(let record): return try await commit { () throws(APIError) in .write([try put(record)]) }
         case .key(let key):
             let location = try await location(ofKey: key.key, section(of: key))
-            return try await commit(to: location.writer) { planPut(key, claimedID: claimedID, at: location) }
+            let changes: Bool = location.entry(key.key).map { location.registry.value(of: $0) } != key.value
+            return try await commit(at: location, changes: changes) { planPut(key, claimedID: claimedID, at: location) }
         case .directory(let path):
             let location = try await location(of: path, in: tenant.with(.directories))
             let (key, value) = (DirectoryMarker.key(of: path), DirectoryMarker(end: nil).value)
-            return try await commit(to: location.writer) {
+            return try await commit(at: location, changes: location.entry(key) == nil) {
                 if expires(directory: path, in: location.registry) { return .skip(Self.expiringDirectoryReason) }
                 return .write([location.put(key, .bytes(value), over: location.entry(key))])
             }
@@ -269,15 +272,14 @@ extension NamespaceWriter {
 
     private func planDelete(_ entry: Entry?, at location: Location, with others: [Intent] = []) -> Decision {
         guard let entry else { return .write([]) }
-        guard location.registry === registry else {
-            return .skip("it is outside --path-prefix, where other applications may use the etcd cluster")
-        }
+        guard location.registry === registry else { return .skip(Self.sharedReason) }
         if let reason = skipReason(of: entry, in: registry) { return .skip(reason) }
         return .write([location.delete(entry)] + others)
     }
 
     // MARK: Protected entries
 
+    private static let sharedReason = "it is outside --path-prefix, where other applications may use the etcd cluster"
     private static let lockedReason = "it is used as a Consul lock"
     private static let expiringDirectoryReason = "it expires with an etcd directory that has a TTL"
 
@@ -355,6 +357,17 @@ extension NamespaceWriter {
     private enum Decision {
         case write([Intent], warning: String? = nil)
         case skip(String)
+    }
+
+    /// Like `commit(to:_:)`, for a key that may belong to another application of the etcd store.
+    private func commit(at location: Location, changes: Bool, _ decide: () -> Decision) async throws(APIError)
+        -> RestoreResult
+    {
+        let isShared: Bool = location.registry !== registry
+        if isShared, skipsSharedKeys { return RestoreResult(.skipped, reason: changes ? Self.sharedReason : nil) }
+        let result: RestoreResult = try await commit(to: location.writer) { () throws(APIError) in decide() }
+        guard isShared, changes, result.status == .ok else { return result }
+        return RestoreResult(.ok, reason: Self.sharedReason, changesSharedKey: true)
     }
 
     /// Applies what `decide` returns, and decides again if the entry changed in between.

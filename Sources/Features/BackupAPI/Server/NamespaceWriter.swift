@@ -20,6 +20,8 @@ struct NamespaceWriter: Sendable {
     var isOperator: Bool = false
     /// The service that a restore is limited to.
     var service: String?
+    /// Whether a restore leaves the keys of an etcd store alone that are outside the SkyDNS prefix.
+    var skipsSharedKeys: Bool = false
 
     var registry: Registry { api.registry }
     private var health: HealthService { api.health }
@@ -59,10 +61,11 @@ struct NamespaceWriter: Sendable {
     /// A file cannot authorize a probe of loopback. Such a check needs a local client of the node that the entry names,
     /// unless the instance already has the same checks at the same address.
     func admit(_ entry: SavedEntry, as registration: Registration) throws(APIError) -> RestoredInstance {
-        try admit(entry.checks, runBy: entry.checkNode, as: registration)
+        try admit(entry.checks, runBy: entry.checkNode, home: entry.checkHome, as: registration)
     }
 
-    func admit(_ checks: [HealthCheck], runBy checkNode: String?, as registration: Registration) throws(APIError)
+    func admit(_ checks: [HealthCheck], runBy checkNode: String?, home: String?, as registration: Registration)
+        throws(APIError)
         -> RestoredInstance
     {
         guard !checks.isEmpty, let instance = registration.instance else { return .write(registration) }
@@ -94,6 +97,8 @@ struct NamespaceWriter: Sendable {
             // Unlike a registration, a file does not show that this node can reach the instance, so the home stays.
             if let stored, stored.localRegistrant == nil, admitted.instance?.health?.node.isEmpty == true {
                 admitted = admitted.withHealth(stored)
+            } else if let home, !isThisNode(home), admitted.instance?.health?.node.isEmpty == true {
+                return place(checks, of: admitted, at: home)
             }
             let warning = "the file does not name the node of its loopback check, so this node runs it"
             return .write(admitted, warning: probesLoopback && node == nil ? warning : nil)
@@ -102,6 +107,22 @@ struct NamespaceWriter: Sendable {
                 return .requiresNode(node)
             }
             throw APIError(error, failing: Self.failure.message)
+        }
+    }
+
+    /// Returns movable checks to their home. This node replaces a home that is not a member, unless it would then probe
+    /// a container of its own in place of the instance.
+    private func place(_ checks: [HealthCheck], of admitted: Registration, at home: String) -> RestoredInstance {
+        let atHome: Registration = admitted.withHealth(InstanceHealth(checks: checks, node: home))
+        let isOnBridge: Bool = health.probesContainerBridge(checks, of: admitted)
+        let problem: String = "its address is on a container bridge, and was registered at node \(home.prefix(256))"
+        switch health.membership.state(of: home) {
+        case .alive: return .write(atHome)
+        case .formerSelf:
+            return .write(admitted, warning: isOnBridge ? "\(problem); this node probes its own bridge instead" : nil)
+        case .absent where !isOnBridge, .left where !isOnBridge: return .write(admitted)
+        case .absent, .left, .failed, .unknown:
+            return .write(atHome, warning: isOnBridge ? "\(problem); it is critical until that node probes it" : nil)
         }
     }
 
@@ -114,7 +135,8 @@ struct NamespaceWriter: Sendable {
     func write(_ record: DrainRecord) async throws(APIError) {
         do throws(RegistryError) {
             let since = record.drain.since > 0 ? record.drain.since : nil
-            try await health.storeDrain(record.target, reason: record.drain.reason, since: since, in: tenant)
+            try await health.storeDrain(
+                record.target, reason: record.drain.reason, since: since, owner: record.owner, in: tenant)
         } catch {
             throw APIError(error, failing: Self.failure.message)
         }

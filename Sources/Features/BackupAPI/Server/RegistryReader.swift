@@ -2,6 +2,7 @@ import APISupport
 import Basics
 import FeatureAPI
 import HTTPServer
+import HealthChecks
 import JSON
 import RegistryStore
 
@@ -80,9 +81,8 @@ struct RegistryReader: Sendable {
             let section = sections.first { $0.owner.recordKind == kind }?.section
             for entry in snapshot.entries(in: tenant.with(kind)) { try await emit(record(entry, section)) }
         }
-        // Drains normally come first, so that a restored instance does not resolve before its drain arrives. A scoped
-        // token can drain only a registered instance, so its files have the drains last.
-        let listsDrainsLast: Bool = ScopedAccess.current != nil
+        // With a scoped token, releases up to 0.3.0 can import only the drain of a registered instance.
+        let listsDrainsLast: Bool = ScopedAccess.current != nil && !isBackup
         for kind in Namespace.Kind.backupRecords where kind != .health || !listsDrainsLast {
             try await listRecords(of: kind)
         }
@@ -307,6 +307,8 @@ struct RegistryReader: Sendable {
             health.localRegistrant != nil || registration.hasLoopbackTarget(among: checks)
         {
             exported.checkNode = health.node
+        } else if let health = entry.health, checks.contains(where: \.isActive), api.health.membership.isShared {
+            exported.checkHome = health.node.isEmpty ? nil : health.home ?? health.node
         }
         return exported
     }

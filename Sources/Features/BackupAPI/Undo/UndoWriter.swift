@@ -166,7 +166,8 @@ struct UndoWriter: Sendable {
             if let current = entry?.instance { saved.instance = instance.keeping(before.stateFields, of: current) }
             let health: InstanceHealth = before.instance?.health ?? InstanceHealth()
             let isPinned: Bool = health.localRegistrant != nil || saved.hasLoopbackTarget(among: health.checks)
-            restored = try writer.admit(health.checks, runBy: isPinned ? health.node : nil, as: saved)
+            let home: String? = health.node.isEmpty ? nil : health.home ?? health.node
+            restored = try writer.admit(health.checks, runBy: isPinned ? health.node : nil, home: home, as: saved)
         }
         switch restored {
         case .requiresNode(let node):

@@ -32,7 +32,7 @@ extension ScopedAccess {
             target.kind == .health, var record = DrainRecord(key: key, value: value),
             case .instance(let id) = record.target
         else { return intent }
-        record.service = registry.entry(namespace: namespace, id: id)?.indexedService ?? ""
+        record.service = registry.entry(namespace: namespace, id: id)?.indexedService ?? record.owner ?? ""
         return .put(
             namespace: target, key: key, value: .bytes(record.value), lease: lease, preconditions: preconditions)
     }
@@ -70,7 +70,7 @@ extension ScopedAccess {
             guard scope.includes(service: record.service, origin: record.origin) else {
                 throw .denied(service: record.service)
             }
-        case .drain: try checkDrain(key: key, in: target, isRemoval: value == nil)
+        case .drain: try checkDrain(key: key, in: target, value: value)
         case .directory:
             guard let path = DirectoryMarker.path(of: key) else { throw Self.internalWrite }
             try checkWrite(KeyRange(prefix: path.last == Self.slash ? path : path + [Self.slash]))
@@ -81,18 +81,19 @@ extension ScopedAccess {
         }
     }
 
-    private func checkDrain(key: [UInt8], in target: Namespace, isRemoval: Bool) throws(RegistryError) {
+    private func checkDrain(key: [UInt8], in target: Namespace, value: PutValue?) throws(RegistryError) {
         guard let drained = DrainRecord.Target(key: key) else { throw Self.internalWrite }
         guard case .instance(let id) = drained else { throw .needsUnscopedToken("draining a host") }
         let record: DrainRecord? = registry.entry(namespace: target, key: key).flatMap(DrainRecord.init)
         let owner: String? = record?.owner ?? record?.service
         guard let entry = registry.entry(namespace: namespace, id: id) else {
-            // The record does not show whether the instance came from an API that sends names in uppercase.
-            guard isRemoval, let owner,
-                scope.includes(service: owner)
-                    || owner == owner.uppercased() && scope.includes(service: owner.lowercased())
-            else { throw .needsUnscopedToken("the drain of an instance that is not registered") }
-            return
+            if record != nil || value == nil { _ = try origin(ofAbsent: owner) }
+            guard let value else { return }
+            // A restore drains an instance before it writes it. `confined` limits such a drain to the named service.
+            guard case .bytes(let bytes) = value, let service = DrainRecord(key: key, value: bytes)?.owner else {
+                throw Self.absentInstance
+            }
+            return try check(service: service, origin: origin(ofAbsent: service))
         }
         try check(instance: entry)
         // The drain may be that of another service, which had the ID before.
@@ -101,6 +102,19 @@ extension ScopedAccess {
         }
     }
 
+    /// Returns the origin with which the scope includes the service of a drain, and throws if there is none. The record
+    /// does not show whether its instance came from an API that sends names in uppercase.
+    private func origin(ofAbsent service: String?) throws(RegistryError) -> String? {
+        guard let service else { throw Self.absentInstance }
+        if scope.includes(service: service) { return nil }
+        guard service == service.uppercased(), scope.includes(service: service.lowercased()) else {
+            throw Self.absentInstance
+        }
+        return StoredAPI.eureka.origin
+    }
+
+    private static let absentInstance: RegistryError = .needsUnscopedToken(
+        "the drain of an instance that is not registered")
     static let slash = UInt8(ascii: "/")
     private static let internalWrite: RegistryError = .needsUnscopedToken("this write")
 }

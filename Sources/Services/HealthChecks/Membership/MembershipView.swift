@@ -81,6 +81,11 @@ package struct MembershipView: Hashable, Sendable {
         return nodes.values.contains { $0.isGone && $0 != .left } ? .partial : nil
     }
 
+    /// Returns whether this node has regained contact with its store, or with a node that it had lost.
+    func hasReconnected(since earlier: MembershipView) -> Bool {
+        isSettled && !earlier.isSettled || earlier.nodes.contains { $0.value.isGone && nodes[$0.key] == .alive }
+    }
+
     /// Returns whether this node acts for `key`. Nodes with the same view choose the same one, by rendezvous hashing.
     package func isSuccessor(for key: String) -> Bool {
         guard isSettled else { return false }

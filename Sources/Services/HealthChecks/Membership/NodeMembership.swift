@@ -18,7 +18,7 @@ package final class NodeMembership: Sendable {
     package let localNode: String
     package let adoptions: AdoptionLedger
     /// False for a standalone node.
-    let isShared: Bool
+    package let isShared: Bool
     private let state: Mutex<State>
     /// Yields when `isInUse` or `needsPresence` changes.
     let demandChanges: AsyncStream<Void>

@@ -68,6 +68,9 @@ package final class CheckScheduler: ProbeScheduling {
     /// Removes a check, cancels its running probe and closes the probe's connection.
     package func remove(_ key: CheckKey) { update { $0.core.remove(key) } }
 
+    /// Probes the checks immediately that are critical for lack of a response, and that no other node confirms.
+    package func retryUnconfirmedFailures() { update { $0.core.retryUnconfirmedFailures(now: .now()) } }
+
     /// Runs the checks until the task is cancelled.
     package func run() async {
         update { state in

@@ -48,6 +48,9 @@ package struct CheckState {
     /// Whether the output of the next probe may be reported if it passes.
     var reportsPass: Bool { state != .passing || needsOutput }
 
+    /// Whether the check is critical, and its last failure was a missing response.
+    var isSilent: Bool { !state.isHealthy && history.failure == .silence }
+
     private var reportedState: HealthState { warningsLeft > 0 ? .warning : state }
 
     /// Records a probe's outcome, and returns the transition to report, if there is one.

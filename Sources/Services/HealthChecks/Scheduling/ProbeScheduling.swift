@@ -9,12 +9,14 @@ package protocol ProbeScheduling: Sendable {
         _ key: CheckKey, target: ProbeTarget, initial: CheckResult?,
         onTransition: @escaping @Sendable (CheckTransition) -> Void)
     func remove(_ key: CheckKey)
+    func retryUnconfirmedFailures()
     func run() async
     var blockedCount: Int { get }
     func metrics() -> [MetricFamily]
 }
 
 extension ProbeScheduling {
+    package func retryUnconfirmedFailures() {}
     package func run() async {}
     package var blockedCount: Int { 0 }
     package func metrics() -> [MetricFamily] { [] }

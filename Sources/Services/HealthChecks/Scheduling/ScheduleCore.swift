@@ -4,8 +4,8 @@ import RegistryStore
 
 /// Decides when each check is probed, and which results are transitions. It has no clock and does no I/O.
 ///
-/// A check is always in one of three places: in the deadline heap, waiting for a slot, or running. Every operation
-/// takes logarithmic time.
+/// A check is always in one of three places: in the deadline heap, waiting for a slot, or running. An operation on
+/// one check takes logarithmic time.
 struct ScheduleCore {
     typealias TransitionHandler = @Sendable (CheckTransition) -> Void
 
@@ -197,6 +197,20 @@ struct ScheduleCore {
             releaseSlot(of: check)
             schedule(check, now: now)
         }
+    }
+
+    /// Makes the silent checks that cannot move due now, and returns whether there are any. A running probe is
+    /// cancelled, because its packets may have been lost.
+    mutating func retryUnconfirmedFailures(now: NIODeadline) -> Bool {
+        let checks: [ScheduledCheck] = tenants.values.flatMap(\.instances.values).flatMap(\.checks.values)
+            .filter { $0.state.isSilent && !$0.target.reportsHistory }
+        for check in checks {
+            if let probeID = check.probeID { cancelledProbes.append(probeID) }
+            releaseSlot(of: check)
+            check.due = now
+            schedule(check, now: now)
+        }
+        return !checks.isEmpty
     }
 
     private mutating func schedule(_ check: ScheduledCheck, early lead: TimeAmount = .zero, now: NIODeadline) {

@@ -4,6 +4,7 @@ package import Metrics
 package import RegistryStore
 package import ServerRuntime
 import ServiceLifecycle
+import Synchronization
 
 /// The server part that runs the checks of all instances that have `health.checks`, and applies drains to all
 /// instances.
@@ -31,6 +32,7 @@ package final class HealthService: Service, ServerPart {
     let store: (any ExternalStore)?
     let listBridges: @Sendable () -> [ContainerBridges.Network]
     let unstoredResults: UnstoredResults
+    private let bridges: Mutex<ContainerBridges>
     private let defaultTTL: UInt32
     /// Whether this node cannot hold all entries. It still receives health records and changes to those that it has.
     var lacksRoom: Bool { registry.completeness.has(.refusedEntries) }
@@ -65,6 +67,7 @@ package final class HealthService: Service, ServerPart {
         self.store = store
         unstoredResults = UnstoredResults(registry.localHealth)
         self.listBridges = listBridges
+        bridges = Mutex(ContainerBridges(list: listBridges))
         registrants = LocalRegistrants(sign: signer)
         statistics = HealthStatistics(clock: clock, logger: logger)
     }
@@ -101,6 +104,15 @@ package final class HealthService: Service, ServerPart {
         checks.map(\.period).min().map { min(UInt32(clamping: max(1, $0.components.seconds)), defaultTTL) } ?? 0
     }
 
+    /// Returns whether any of the checks targets an IP address on a container bridge of this machine.
+    package func probesContainerBridge(_ checks: [HealthCheck], of registration: Registration) -> Bool {
+        let now: Int64 = clock.monotonicMilliseconds()
+        return checks.filter(\.isActive).contains { check in
+            let host: ServiceHost = ProbeTarget(check, of: registration, hasLocalRegistrant: false).host
+            return !host.isName && bridges.withLock { !$0.networks(of: host, now: now).isEmpty }
+        }
+    }
+
     /// Returns whether a client on this machine registered the checks of a stored instance.
     package func hasLocalRegistrant(_ entry: Entry) -> Bool {
         guard entry.storedValue == nil, entry.health?.node == membership.localNode else { return false }
@@ -116,6 +128,7 @@ package final class HealthService: Service, ServerPart {
         await cancelWhenGracefulShutdown {
             await withDiscardingTaskGroup { group in
                 group.addTask { await self.checks.run() }
+                group.addTask { await self.retryProbesAfterPartitions() }
                 group.addTask { await self.downServices.run() }
                 if let presence {
                     group.addTask {
@@ -132,6 +145,19 @@ package final class HealthService: Service, ServerPart {
             }
         }
         await presence?.announceShutdown()
+    }
+
+    /// Checks that cannot move need no confirmation, so they fail while this node is cut off. Its peers would otherwise
+    /// adopt those failures for up to a whole interval.
+    private func retryProbesAfterPartitions() async {
+        let (changes, change) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
+        membership.onChange { change.yield() }
+        var previous: MembershipView = membership.view
+        for await _ in changes {
+            let view: MembershipView = membership.view
+            if view.hasReconnected(since: previous) { checks.scheduler.retryUnconfirmedFailures() }
+            previous = view
+        }
     }
 
     package var statusFields: [StatusField] { statistics.summary.map { [(name: "instance_health", value: $0)] } ?? [] }
