@@ -26,7 +26,7 @@ struct HealthPagesTests {
         let drained = #"<span class="status maintenance">Drained</span>"#
         let (output, reason) = ("&lt;b&gt;disk", "&lt;b&gt;upgrade")
         let pages: [(target: String, parts: [String])] = [
-            ("/ui/", ["1 unhealthy, 1 in maintenance", output]),
+            ("/ui/", ["1 unhealthy, 1 drained", output]),
             ("/ui/service?name=web", [failed, drained, output, reason, "order by weight, at most 2 answers"]),
             ("/ui/instances", [failed, drained, output, reason]),
             ("/ui/instance?id=i1", [failed, "<code>&lt;b&gt;disk</code>", "ttl 9s", "Drain…"]),

@@ -325,6 +325,17 @@ def every_tab_is_in_sight(world):
 
 
 @case
+def a_phone_shows_the_node_and_the_first_service(world):
+    page = world.page("/ui/")
+    page.resize(390, 844)
+    assert page.run("""(() => { const node = document.querySelector('.node');
+        node.textContent = 'registry-eu-central-1a'; return node.scrollWidth <= node.clientWidth })()""")
+    top = page.run("""document.querySelector('.split tbody tr').getBoundingClientRect().top
+        - document.querySelector('main').getBoundingClientRect().top""")
+    assert top < 480, top
+
+
+@case
 def forms_work_by_plain_http(world):
     opener = urllib.request.build_opener(urllib.request.HTTPCookieProcessor(http.cookiejar.CookieJar()))
 

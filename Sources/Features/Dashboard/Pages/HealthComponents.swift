@@ -38,7 +38,9 @@ extension HTMLWriter {
         case .maintenance: break
         case .healthy: status("Healthy")
         }
-        if health.inMaintenance > 0 { status("\(grouped(health.inMaintenance)) in maintenance", .maintenance) }
+        for (count, text) in [(health.drained, "drained"), (health.inMaintenance - health.drained, "in maintenance")] {
+            if count > 0 { status("\(grouped(count)) \(text)", .maintenance) }
+        }
         if health.warnings > 0 { status(counted(health.warnings, "warning"), .fair) }
         if withCause, let cause = health.cause { add(.span, .class("kind"), text: cause.text) }
         guard withCause, let loss = health.loss else { return }

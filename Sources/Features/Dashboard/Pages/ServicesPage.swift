@@ -109,8 +109,11 @@ struct ServicesPage {
 
     private func tiles(_ html: inout HTMLWriter) {
         html.add(.div, .class("tiles")) { html in
-            let notes = [(list.unhealthy, "unhealthy"), (list.inMaintenance, "in maintenance")]
-                .filter { $0.0 > 0 }.map { "\(grouped($0.0)) \($0.1)" }
+            let notes = [
+                (list.unhealthy, "unhealthy"), (list.drained, "drained"),
+                (list.inMaintenance - list.drained, "in maintenance"),
+            ]
+            .filter { $0.0 > 0 }.map { "\(grouped($0.0)) \($0.1)" }
             let unhealthyLink = address.adding([("status", ListFilter.notUp)]).link
             let isEmpty = list.services == 0
             html.tile(

@@ -11,6 +11,8 @@ struct ServiceHealth: Sendable {
     /// Instances that are not `UP` for a reason other than maintenance.
     private(set) var unhealthy = 0
     private(set) var inMaintenance = 0
+    /// Those of `inMaintenance` that are drained. The others are in Consul's maintenance mode.
+    private(set) var drained: Int = 0
     /// Instances that are `UP` and have a check in the warning state.
     private(set) var warnings = 0
     /// The health that needs attention most: a failed check, then maintenance, then a warning.
@@ -34,6 +36,7 @@ struct ServiceHealth: Sendable {
         let state = entry.health?.state ?? .passing
         if state == .maintenance {
             inMaintenance += 1
+            if entry.health?.drain != nil { drained += 1 }
         } else if !entry.isHealthy {
             unhealthy += 1
         } else if state == .warning {

@@ -12,6 +12,8 @@ struct ServiceList: Sendable {
     /// Instances that are not `UP` for a reason other than maintenance.
     private(set) var unhealthy = 0
     private(set) var inMaintenance = 0
+    /// Those of `inMaintenance` that are drained. The others are in Consul's maintenance mode.
+    private(set) var drained: Int = 0
     /// Services with no healthy instance.
     private(set) var down = 0
     private(set) var choices = FilterChoices()
@@ -66,6 +68,7 @@ struct ServiceList: Sendable {
         instances += service.health.total
         unhealthy += service.health.unhealthy
         inMaintenance += service.health.inMaintenance
+        drained += service.health.drained
         if service.health.level == .down { down += 1 }
     }
 
