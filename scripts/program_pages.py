@@ -119,7 +119,7 @@ def argument_table(listed: list[JSON]) -> str:
     rows = []
     for argument in listed:
         text, name = prose(argument["abstract"]), spelling(argument)
-        if name.startswith("--no-"):
+        if name.startswith("--no-") and name.replace("no-", "", 1) in map(spelling, listed):
             text = f"Turn off `--{name.removeprefix('--no-')}`."
         if "allValues" in argument and "|" not in name:
             text += f" One of {code_list(argument['allValues'])}."

@@ -22,6 +22,7 @@ struct QueryTests {
         ("?tags=NoSQL,DB,DB", "ad"), ("?tags=DB,zz", ""), ("?tags=", ""), ("?tags=db", ""), ("?tags=DB%2CNoSQL", "ad"),
         ("?id=c", "c"), ("?id=none", ""), ("?id=c&service_name=api", ""), ("?status=UP&tags=DB,NoSQL", "a"),
         ("?service_name=api&service_name=web", "e"), ("?status=UP&status=STARTING", "abe"),
+        ("?healthy=true&service_name=web", "ab"), ("?healthy=false&service_name=web", "abcd"),
     ])
     func filters(query: String, expected: String) async throws {
         let fixture = try await filled()
@@ -76,11 +77,13 @@ struct QueryTests {
         #expect(text.contains(#""dns":false,"dns_reason":"\#(reason)"}"#))
     }
 
-    @Test func servicesIgnoreTheQueryAndListEveryStatus() async throws {
+    @Test func servicesListEveryStatusUnlessFiltered() async throws {
         let fixture = try await filled()
         #expect(await fixture.sendRequest(.get, "/api/v1/services?x=%zz").text == #"{"services":["api","web"]}"#)
-        let web = await fixture.sendRequest(.get, "/api/v1/services/web?status=UP").text
-        #expect(web.ranges(of: #""id":"#).count == 4)
+        for (query, count) in [("", 4), ("status=", 4), ("x=%zz", 4), ("status=UP", 2), ("status=up&tags=NoSQL", 1)] {
+            let web = await fixture.sendRequest(.get, "/api/v1/services/web?\(query)").text
+            #expect(web.ranges(of: #""id":"#).count == count, "\(query)")
+        }
         let none = await fixture.sendRequest(.get, "/api/v1/services/none")
         #expect(none.status == .notFound)
         #expect(none.error == "Failed to enumerate service names")

@@ -82,8 +82,9 @@ paths:
       parameters:
         - {name: id, in: query, description: 'Filter by instance ID', schema: {type: string}}
         - {name: service_name, in: query, description: 'Filter by service name', schema: {type: string}, example: web}
-        - {name: status, in: query, description: 'Filter by the effective status, which includes health; ALL matches every status', schema: {type: string}, example: ALL}
-        - {name: tags, in: query, description: 'Comma-separated tags; an instance must have all of them', schema: {type: string}, example: v1}
+        - &status-filter {name: status, in: query, description: 'Filter by the effective status, which includes health; ALL matches every status', schema: {type: string}, example: ALL}
+        - &tags-filter {name: tags, in: query, description: 'Comma-separated tags; an instance must have all of them', schema: {type: string}, example: v1}
+        - &healthy {name: healthy, in: query, description: 'List only instances that are UP, not drained and have no critical check', schema: {type: boolean}}
         - &locality {name: locality, in: query, description: 'List only the instances that prefer-local selects for a client in this REGION/ZONE or ZONE', schema: {type: string, pattern: '^([A-Za-z0-9._-]{1,63}/)?[A-Za-z0-9._-]{0,63}$'}}
         - $ref: '#/components/parameters/fields'
         - $ref: '#/components/parameters/known'
@@ -152,7 +153,7 @@ paths:
     patch:
       operationId: Patch
       tags: [instances]
-      summary: Change the weight, priority, tags or DNS TTL of an instance
+      summary: Change the weight, priority, tags, locality or DNS TTL of an instance
       description: Other fields, the lease and the health stay as they are. The next registration replaces the changes.
       requestBody:
         required: true
@@ -261,14 +262,16 @@ paths:
       summary: List the instances of a service
       parameters:
         - {name: name, in: path, required: true, description: 'Service name', schema: {type: string, minLength: 1}, example: web}
-        - {name: healthy, in: query, description: 'List only instances that are UP, not drained and have no critical check', schema: {type: boolean}}
+        - *healthy
+        - *status-filter
+        - *tags-filter
         - *locality
         - $ref: '#/components/parameters/known'
       responses:
         <<: *tenant
         '304': {$ref: '#/components/responses/NotModified'}
         '200':
-          description: The instances of the service, in any status unless healthy is true
+          description: The instances of the service, in any status unless a filter is set
           content:
             application/json:
               schema:
@@ -277,6 +280,7 @@ paths:
                 required: [service_name, instances]
                 properties:
                   service_name: {type: string}
+                  warnings: {type: array, items: {type: string}, description: 'The unknown parameters, which were ignored'}
                   instances: {type: array, items: {$ref: '#/components/schemas/Instance'}}
         '404': {$ref: '#/components/responses/NotFound'}
     delete:
@@ -729,6 +733,7 @@ paths:
       parameters:
         - {name: ns, in: query, description: "Namespace to write to; the default is the client's own", schema: *namespace, example: default}
         - {name: service, in: query, description: 'Skip the operations that would change anything but this service and Consul nodes', schema: {type: string}}
+        - {name: skip_shared, in: query, description: 'Whether to skip the keys of an etcd store that are outside --path-prefix', schema: {type: string, enum: ['true', 'false']}}
         - {name: dry_run, in: query, description: 'Whether to only validate the operations', schema: {type: string, enum: ['true', 'false']}}
       requestBody:
         required: true
@@ -765,6 +770,7 @@ paths:
                       properties:
                         status: {type: string, enum: [ok, skipped, failed]}
                         reason: {type: string, description: 'Why the operation was skipped or failed, or a warning'}
+                        shared: {type: boolean, description: 'Set if the operation changes a key that skip_shared would skip'}
   /api/v1/history:
     get:
       operationId: ListHistory
@@ -1501,7 +1507,7 @@ components:
         health: {$ref: '#/components/schemas/Health'}
         locality: {type: string}
         holders: {type: array, items: {type: string}, description: 'All holders of the instance; present only if the request names one'}
-        warnings: {type: array, items: {type: string}, description: 'The unknown fields of the request, which were ignored, and an endpoint that clients cannot reach'}
+        warnings: {type: array, items: {type: string}, description: 'The unknown or conflicting fields of the request, which were ignored, and an endpoint that clients cannot reach'}
         replaced:
           type: object
           description: The instance of another service that had the ID

@@ -56,28 +56,21 @@ struct InstanceLists: Sendable {
             } else {
                 registry.instances(namespace: namespace, service: filter.service)
             }
-        let listed: [Entry] = try await nearest(to: filter.locality, among: entries, &sources) {
-            filter.matches(tags: $0.identity?.tags ?? [])
-        }
-        return try await respond(listed, filter.fields, in: namespace, &sources) { filter.matches($0) }
+        return try await respond(entries, filter, in: namespace, &sources)
     }
 
     private func service(_ invocation: Invocation, _ sources: inout ResponseSources) async throws(APIError)
         -> HTTPResponse
     {
         let (name, namespace) = (invocation.parameters[0], invocation.namespace)
-        let needsHealthy: Bool = try Self.needsHealthy(invocation.call.query)
-        let locality: Locality? = try Self.locality(invocation.call.query)
+        let filter = try InstanceFilter(service: name, query: invocation.call.query)
         try registry.checkSources(of: name, in: namespace)
         sources.add(.service(namespace, name.lowercased()))
         let entries: [Entry] = registry.instances(namespace: namespace, service: name)
         guard !entries.isEmpty else {
             throw APIError(.notFound, Self.serviceFailure, detail: "service \"\(name)\" has no instances")
         }
-        let local: LocalResults = registry.localHealth.results
-        let near: [Entry] = try await nearest(to: locality, among: entries, &sources) { _ in true }
-        let listed: [Entry] = needsHealthy ? near.filter { local.shown($0).isHealthy } : near
-        return try await respond(listed, .standard, in: namespace, service: name, &sources) { _ in true }
+        return try await respond(entries, filter, in: namespace, service: name, &sources)
     }
 
     /// Returns the instances of each service that a client in a locality gets, or all of them for nil.
@@ -103,28 +96,14 @@ struct InstanceLists: Sendable {
         }
     }
 
-    private static func locality(_ query: String?) throws(APIError) -> Locality? {
-        guard let item = query?.split(separator: "&").first(where: { $0.hasPrefix("locality=") }) else { return nil }
-        let text: String = URLText.queryItems(String(item))?.first?.value ?? String(item.dropFirst("locality=".count))
-        return try Locality.parse(text, failing: "Invalid instance filter")
-    }
-
-    /// Returns the `healthy` parameter. Unknown ones are ignored, as in Amalgam8.
-    private static func needsHealthy(_ query: String?) throws(APIError) -> Bool {
-        let parameters: [Substring] = query?.split(separator: "&") ?? []
-        switch parameters.first(where: { $0 == "healthy" || $0.hasPrefix("healthy=") }) {
-        case "healthy", "healthy=true": return true
-        case nil, "healthy=false": return false
-        case let other?:
-            let value: String = PlainText.quoted(String(other.dropFirst("healthy=".count)))
-            throw APIError(.badRequest, "Invalid instance filter", detail: "healthy: \(value), expected true or false")
-        }
-    }
-
     private func respond(
-        _ entries: [Entry], _ fields: InstanceFields, in namespace: Namespace, service: String? = nil,
-        _ sources: inout ResponseSources, where isWanted: @escaping @Sendable (InstanceView) -> Bool
+        _ candidates: [Entry], _ filter: InstanceFilter, in namespace: Namespace, service: String? = nil,
+        _ sources: inout ResponseSources
     ) async throws(APIError) -> HTTPResponse {
+        let entries: [Entry] = try await nearest(to: filter.locality, among: candidates, &sources) {
+            filter.matches(tags: $0.identity?.tags ?? [])
+        }
+        let fields: InstanceFields = filter.fields
         sources.addLeases(of: entries)
         let local: LocalResults = registry.localHealth.results
         let isUsual: Bool =
@@ -135,12 +114,14 @@ struct InstanceLists: Sendable {
                 var (json, tag) = (JSONWriter(), EntityTag())
                 json.beginObject()
                 if let service { json.member("service_name", service) }
+                if !filter.warnings.isEmpty { json.member("warnings", filter.warnings) }
                 json.name("instances")
                 json.beginArray()
                 var policy: (service: String, effects: PolicyEffects)?
                 for (index, entry) in entries.enumerated() {
                     if Self.shouldYield(index) { await Task.yield() }
-                    guard var view = InstanceView(entry, in: registry, names: names, showing: local), isWanted(view)
+                    guard var view = InstanceView(entry, in: registry, names: names, showing: local),
+                        filter.matches(view)
                     else { continue }
                     view.hasUsualNames = isUsual
                     if fields.needsPolicyEffects, let names {

@@ -49,6 +49,7 @@ struct InstanceView {
     /// Whether the entry was last written through an etcd API. If so, only that API may update it.
     var isWrittenByEtcd: Bool { entry.storedValue != nil }
 
+    var isHealthy: Bool { entry.isHealthy }
     var healthState: HealthState { entry.health?.state ?? .passing }
 
     /// Whether a list without a filter includes the instance. As in Amalgam8, such a list includes instances whose

@@ -136,8 +136,19 @@ final class Explainer: Sendable {
                 reasons.append(AnswerReason(.health, "\(down.service) has been down since \(time): \(down.reason)."))
             }
             reasons.append(AnswerReason(.nothing, emptyAnswerReason(message, question, notes)))
+            if let full = fullName(ofService: name, in: namespace) {
+                reasons.append(AnswerReason(.domain, "Did you mean \(full)? A service's name includes the domain."))
+            }
         }
         return reasons
+    }
+
+    /// Returns nil unless the namespace has a domain, and a service with this name in any case.
+    private func fullName(ofService name: String, in namespace: Namespace) -> String? {
+        guard let service = registry.serviceNames(namespace: namespace, inAnyCaseOf: name).first,
+            let domain = view.domains.number(of: namespace).flatMap({ view.domains.tenants[$0].domains.first })
+        else { return nil }
+        return ServedNames(view).of(service: service, in: namespace).first ?? "\(name).\(domain.textWithoutFinalDot)"
     }
 
     /// Describes the signatures of an authoritative response. Returns nil if its zone is not signed.

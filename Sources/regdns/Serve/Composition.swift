@@ -82,7 +82,7 @@ struct Composition: Sendable {
             MemoryReport(
                 plan.runtime.memoryLimit, plan: context.memory, registry: server.registry,
                 connections: context.connectionMemory, logger: logs.logger("store")))
-        warnAboutAbsentAPIs(in: server.registry, logger: logger)
+        for api in plan.absentAPIs { server.add(AbsentAPINotice(api, in: server.registry, plan: plan, logger: logger)) }
         let dns: DNSPart = makeDNS(server)
         for index in features.indices { try await features[index].connect(server, dns: dns) }
         try await dns.bind()
@@ -104,20 +104,6 @@ struct Composition: Sendable {
                 eventLoop: monitorLoop, logger: logs.loggerForEventLoops("watch")))
         addHTTPPort(to: server, guards: services.guards, logger: logger)
         return server.orderedParts
-    }
-
-    /// Warns about stored instances whose checks only an absent API can run.
-    private func warnAboutAbsentAPIs(in registry: Registry, logger: Logger) {
-        for api in plan.absentAPIs {
-            let snapshot: RegistrySnapshot = registry.snapshot()
-            let count: Int = snapshot.namespaces.reduce(0) { count, namespace in
-                count + snapshot.entries(in: namespace).count { $0.health != nil && $0.instance?.origin == api.origin }
-            }
-            guard count > 0 else { continue }
-            logger.warning(
-                "this build lacks the \(api.name) API, so this node does not run the checks of its stored instances",
-                metadata: ["count": "\(count)"])
-        }
     }
 
     private func makeServer() -> Server {

@@ -116,6 +116,7 @@ class MixedCluster(ServerTest):
         agent.flags[agent.flags.index("--gossip") + 1] = agent.gossip
         agent.start("--node", "n2")
         self.assertIn("this build lacks the Consul API", agent.log())
+        self.assertIn("former agent (1)", str(agent.call("GET", "/api/v1/status")["warnings"]))
         wait_for(lambda: full.addresses("web") == agent.addresses("web") == [], "the service is critical")
         agent.kill()
         with full_build():

@@ -13,7 +13,8 @@ struct WatchCommand: AsyncParsableCommand {
         usage: "regdns watch [<options>] [<SERVICE[/ID]>]",
         discussion: CommandHelp.discussion(
             """
-            If the connection is lost, the command reconnects and resumes where it stopped.
+            If the connection is lost, the command reconnects and resumes where it stopped. After a failover to \
+            another server it cannot resume, and reports that it has missed changes.
             """,
             examples: "regdns watch", "regdns watch web --output json"))
 

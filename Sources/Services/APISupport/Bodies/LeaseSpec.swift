@@ -28,6 +28,18 @@ package enum LeaseSpec: Hashable, Sendable {
         default: self = .seconds(UInt32(ttl))
         }
     }
+
+    /// Returns a warning if the fields that this was parsed from request two different leases.
+    func conflictWarning(_ fields: JSONMembers) throws(APIError) -> String? {
+        guard let lease = fields.any("lease"), let ttl = try fields.integer("ttl", in: 0...Int64.max), ttl > 0 else {
+            return nil
+        }
+        let remedy: String = "ttl is also the lease in seconds, so use ttl_answer for the DNS TTL"
+        if self == .never { return "ttl: ignored, because lease is \"never\"; \(remedy)" }
+        let seconds: Int64? =
+            lease.int64Value ?? lease.stringValue.flatMap { DurationText.parse($0) }?.components.seconds
+        return [nil, 0, ttl].contains(seconds) ? nil : "lease: ignored, because ttl is \(ttl); \(remedy)"
+    }
 }
 
 extension LeasePolicy {

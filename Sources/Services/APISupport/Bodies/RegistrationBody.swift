@@ -8,6 +8,7 @@ package struct RegistrationBody: Sendable {
     let endpointType: String
     package let endpoint: String
     package let lease: LeaseSpec
+    private let leaseWarning: String?
     /// Upper case and never empty, except under `Rules.exactImport`.
     package let status: String
     let tags: [String]
@@ -49,6 +50,7 @@ package struct RegistrationBody: Sendable {
         let endpointType = try endpoint?.string("type") ?? ""
         let endpointValue = try endpoint?.string("value") ?? ""
         let lease = try LeaseSpec(fields)
+        leaseWarning = try lease.conflictWarning(fields)
         let status = try fields.string("status") ?? ""
         tags = try fields.strings("tags") ?? []
         instanceID = try fields.string("instance_id").flatMap { $0.isEmpty ? nil : $0 }
@@ -132,7 +134,7 @@ package struct RegistrationBody: Sendable {
 
     /// Returns the `warnings` of the response for the instance that was registered under `id`.
     package func warnings(id: String) -> [String] {
-        unknownFields.warnings(id: id) + [priority.warning, weight.warning].compactMap { $0 }
+        unknownFields.warnings(id: id) + [leaseWarning, priority.warning, weight.warning].compactMap { $0 }
     }
 
     /// Returns the store's request for a granted lease, which is nil for a permanent instance.

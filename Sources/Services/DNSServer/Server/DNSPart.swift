@@ -55,6 +55,7 @@ package final class DNSPart: Service, ServerPart {
             configuration: options, registry: registry, clock: clock, forwarder: forwarding.queryForwarder,
             stubs: configuration.stubZones ? StubMatcher(view, layout: registry.layout) : nil,
             logger: context.logs.loggerForEventLoops("dns"))
+        registry.addObserver(AliasLogger(view: server.view, logger: context.logs.loggerForEventLoops("dns")))
         listen = configuration.listen
         self.forwarding = forwarding
         connectionLimiter = context.connectionLimiter

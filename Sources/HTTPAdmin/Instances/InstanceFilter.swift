@@ -1,0 +1,94 @@
+import APISupport
+import Basics
+import HTTPServer
+import RegistryStore
+
+/// The filters of the routes that list instances.
+struct InstanceFilter {
+    private(set) var id: String?
+    private(set) var service: String?
+    private var status: String?
+    private var tags: [String]?
+    private var needsHealthy: Bool = false
+    /// Selects the instances that a client in this locality gets.
+    private(set) var locality: Locality?
+    private(set) var fields = InstanceFields.standard
+    private(set) var warnings: [String] = []
+
+    init(query: String?) throws(APIError) {
+        guard let query, !query.isEmpty else { return }
+        guard let items = URLText.queryItems(query) else {
+            throw Self.malformed.with(detail: "query: \(URLText.invalidEncodingDetail)")
+        }
+        var seen: Set<String> = []
+        for item in items where seen.insert(item.name).inserted { try set(item.name, to: item.value) }
+    }
+
+    /// Parses the query of `GET /api/v1/services/{name}`. Amalgam8 ignores it, so unknown parameters are only
+    /// warnings.
+    init(service: String, query: String?) throws(APIError) {
+        self.service = service
+        var seen: Set<String> = []
+        for parameter in query?.split(separator: "&") ?? [] {
+            let name = String(parameter.prefix { $0 != "=" })
+            let value: String =
+                URLText.queryItems(String(parameter))?.first?.value ?? String(parameter.dropFirst(name.count + 1))
+            guard seen.insert(name).inserted else { continue }
+            switch name {
+            case "status", "tags": if !value.isEmpty { try set(name, to: value) }
+            case "healthy", "locality": try set(name, to: value)
+            case _ where warnings.count == Self.maxWarnings: break
+            default:
+                warnings.append(
+                    "unknown parameter \(PlainText.quoted(name)) was ignored; "
+                        + "expected healthy, status, tags or locality"
+                )
+            }
+        }
+    }
+
+    private mutating func set(_ name: String, to value: String) throws(APIError) {
+        switch name {
+        case "id": id = value
+        case "service_name": service = value
+        case "status": status = value
+        case "tags": tags = value.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
+        case "locality": locality = try Locality.parse(value, failing: Self.invalid)
+        case "fields": fields = try InstanceFields(parsing: value)
+        case "healthy":
+            guard let isSet = value.isEmpty ? true : Bool(value) else {
+                throw APIError(
+                    .badRequest, Self.invalid, detail: "healthy: \(PlainText.quoted(value)), expected true or false")
+            }
+            needsHealthy = isSet
+        default:
+            throw Self.malformed.with(
+                detail: "unknown parameter \"\(name)\"; expected id, service_name, status, tags, healthy, "
+                    + "locality or fields")
+        }
+    }
+
+    func matches(tags own: [String]) -> Bool { tags?.allSatisfy { tag in own.contains { $0.isExactly(tag) } } ?? true }
+
+    func matches(_ instance: InstanceView) -> Bool {
+        if let id, !instance.id.isExactly(id) { return false }
+        if let service, !instance.service.isExactly(service) { return false }
+        if !matches(tags: instance.tags) || needsHealthy && !instance.isHealthy { return false }
+        guard let status else {
+            // An unfiltered list is used for discovery, so it omits instances that are not ready for traffic.
+            let isUnfiltered = id == nil && service == nil && tags == nil
+            return !isUnfiltered || instance.isDiscoverable
+        }
+        let known = status.uppercased()
+        switch known {
+        case "ALL": return true
+        case "UP", "STARTING", "OUT_OF_SERVICE": return instance.status == known
+        default: return instance.status == status
+        }
+    }
+
+    private static let maxWarnings: Int = 10
+    private static let invalid: String = "Invalid instance filter"
+    private static let malformed = APIError(
+        .badRequest, "Malformed or invalid instance selection criteria", detail: "query: the query string is malformed")
+}
