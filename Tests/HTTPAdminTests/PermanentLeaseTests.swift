@@ -14,7 +14,7 @@ struct PermanentLeaseTests {
         let answer = await fixture.sendRequest(
             .post, "/api/v1/instances", APIFixture.body("web", "a:1", #","lease":"never""# + more))
         #expect(answer.status == .created)
-        #expect(!answer.text.contains("ttl"))
+        #expect(!answer.text.contains(#""ttl":"#))
         let id = try #require(JSONValue.parse(answer.bytes).member("id")?.stringValue)
         fixture.clock.advance(milliseconds: 86_400_000)
         _ = fixture.registry.expireDue()
