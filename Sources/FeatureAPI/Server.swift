@@ -24,41 +24,41 @@ package final class Server {
     // MARK: Supplied in `prepare`
 
     /// Nil without `--data-dir`.
-    package var storage: (any LocalStorage)?
-    package var forwarding: (any ForwardingProvider)?
+    @Supplied package var storage: (any LocalStorage)?
+    @Supplied package var forwarding: (any ForwardingProvider)?
     /// The observers of every query from a client.
-    package var queryTaps: [QueryRecorderFactory] = []
+    @Supplied package var queryTaps: [QueryRecorderFactory] = []
     /// The observers of every query to an upstream.
-    package var forwarderTaps: [QueryRecorderFactory] = []
+    @Supplied package var forwarderTaps: [QueryRecorderFactory] = []
     /// The domains whose names come from features, usually each a `ProvidedDomain`. See `Feature.domain`.
-    package var nameSchemes: [any NameScheme] = []
+    @Supplied package var nameSchemes: [any NameScheme] = []
     /// Nil without `--site`.
-    package var sites: PeerSites?
+    @Supplied package var sites: PeerSites?
     /// Where an external etcd cluster stores the entries of features, such as directory markers.
-    package var etcdKeyMappings: [MirrorKeyMapping] = []
+    @Supplied package var etcdKeyMappings: [MirrorKeyMapping] = []
 
     // MARK: Supplied in `connect`
 
-    package var externalStore: ExternalStoreService?
+    @Supplied package var externalStore: ExternalStoreService?
     /// Nil unless the external store is etcd.
-    package var externalEtcd: ExternalEtcd?
+    @Supplied package var externalEtcd: ExternalEtcd?
     /// Nil for a standalone node.
-    package var cluster: (any Cluster)?
-    package var access: (any AccessPolicy)?
+    @Supplied package var cluster: (any Cluster)?
+    @Supplied package var access: (any AccessPolicy)?
     /// Wraps the writer of all APIs, to trace its calls.
-    package var tracedWriter: (any RegistryWriter) -> any RegistryWriter = { $0 }
+    @Supplied package var tracedWriter: (any RegistryWriter) -> any RegistryWriter = { $0 }
 
     // MARK: Supplied in `start`
 
     package var http: HTTPExtensions = HTTPExtensions()
     /// What expires together with the leases.
-    package var deadlines: [any ExpiringState] = []
+    @Supplied package var deadlines: [any ExpiringState] = []
     /// Makes the SOA serial of a zone cover every change so far. Returns false if that is not possible now.
-    package var publishSerial: @Sendable (OwnerName) async -> Bool = { _ in true }
+    @Supplied package var publishSerial: @Sendable (OwnerName) async -> Bool = { _ in true }
     /// Returns a mirror of all keys of the external etcd cluster, if clients may see them.
-    package var externalKeys: @Sendable () async throws(APIError) -> ExternalKeys? = { nil }
-    package var backupSections: [StoredAPI: any BackupSection] = [:]
-    package var makeExportDetails: @Sendable () -> (any ExportDetails)? = { nil }
+    @Supplied package var externalKeys: @Sendable () async throws(APIError) -> ExternalKeys? = { nil }
+    @Supplied package var backupSections: [StoredAPI: any BackupSection] = [:]
+    @Supplied package var makeExportDetails: @Sendable () -> (any ExportDetails)? = { nil }
 
     private var parts: [(stage: PartStage, part: any ServerPart)] = []
     private var values: [ObjectIdentifier: Any] = [:]
@@ -136,14 +136,14 @@ package struct SharedServices: Sendable {
 package struct HTTPExtensions {
     package var routes: RouteTable<Operation> = RouteTable()
     /// The paths whose request bodies may exceed the default limit, with their own limits.
-    package var bodyLimits: [String: Int] = [:]
-    package var scopeRules: [any ScopedAccess.Rule] = []
-    package var statusEditors: [any InstanceStatusEditor] = []
-    package var status: StatusProviders = StatusProviders()
+    @Supplied package var bodyLimits: [String: Int] = [:]
+    @Supplied package var scopeRules: [any ScopedAccess.Rule] = []
+    @Supplied package var statusEditors: [any InstanceStatusEditor] = []
+    @Supplied package var status: StatusProviders = StatusProviders()
     /// Each handles some requests before the router sees them.
-    package var interceptors: [(any HTTPResponder) -> any HTTPResponder] = []
-    package var hangReport: HangReport = HangReport()
-    package var tracer: (any RequestTracer)?
+    @Supplied package var interceptors: [(any HTTPResponder) -> any HTTPResponder] = []
+    @Supplied package var hangReport: HangReport = HangReport()
+    @Supplied package var tracer: (any RequestTracer)?
     /// Shared by all HTTP listeners.
     package let counters: HTTPCounters = HTTPCounters()
 }

@@ -24,56 +24,57 @@ package struct ServerPlan: Sendable {
     // MARK: Set by features
 
     /// All DNS domains that are served without a zone file.
-    package var servedDomains: [OwnerName]
+    @Supplied package var servedDomains: [OwnerName]
     /// Those of them that name registered instances, which may be the host of a request to this node.
-    package var registryDomains: [OwnerName]
+    @Supplied package var registryDomains: [OwnerName]
     /// Whether clients need no credentials, so that they all share one namespace.
-    package var isOpen: Bool = true
+    @Supplied package var isOpen: Bool = true
     /// The addresses on which the registry can be changed, by the name of their setting.
-    package var apiListeners: [(setting: String, endpoints: [SocketEndpoint])]
+    @Supplied package var apiListeners: [(setting: String, endpoints: [SocketEndpoint])]
     /// The host names that this node tells clients to use.
-    package var advertisedHosts: [String] = []
+    @Supplied package var advertisedHosts: [String] = []
     /// The IP address in `--advertise`.
-    package var advertisedAddress: String?
+    @Supplied package var advertisedAddress: String?
     /// The IP address that gossip binds. Nil for a standalone node.
-    package var gossipAddress: String?
+    @Supplied package var gossipAddress: String?
     /// Completes the log message "registrations are stored …".
-    package var storageLocation: String
+    @Supplied package var storageLocation: String
     /// The value of `--data-dir`, even if the registry is in an external store.
-    package var dataDirectory: String?
+    @Supplied package var dataDirectory: String?
     /// Whether the history is on. It uses the data directory, and `MemoryPlan.changeHistoryBytes`.
-    package var hasHistory: Bool = false
+    @Supplied package var hasHistory: Bool = false
     /// Reads the settings that the nodes of an external store share.
-    package var storedSettings: StoredSettingsReader?
-    package var isForwardingOff: Bool = true
+    @Supplied package var storedSettings: StoredSettingsReader?
+    @Supplied package var isForwardingOff: Bool = true
     /// Returns the DNS servers that resolve the names in settings, such as those of seeds.
-    package var resolvers: @Sendable () -> [SocketAddress] = { [] }
+    @Supplied package var resolvers: @Sendable () -> [SocketAddress] = { [] }
     /// Returns the apexes of the zone files that some settings name. It reads the files.
-    package var zoneFileApexes: @Sendable (SettingValues) -> Set<OwnerName> = { _ in [] }
+    @Supplied package var zoneFileApexes: @Sendable (SettingValues) -> Set<OwnerName> = { _ in [] }
     /// The settings that a feature reads although the one that declares them may be off.
-    package var borrowedSettings: [SettingSpec] = []
+    @Supplied package var borrowedSettings: [SettingSpec] = []
     /// Returns what `check-config` shows in place of secret values, by setting name.
-    package var secretFingerprints: @Sendable () async throws(UserError) -> [String: String] = { [:] }
+    @Supplied package var secretFingerprints: @Sendable () async throws(UserError) -> [String: String] = { [:] }
     /// Adds keys to every log line.
-    package var logMetadata: Logger.MetadataProvider?
+    @Supplied package var logMetadata: Logger.MetadataProvider?
     /// The most sockets that features open to other servers, given the memory.
-    package var maxOutgoingSockets: [@Sendable (MemoryPlan) -> Int] = []
+    @Supplied package var maxOutgoingSockets: [@Sendable (MemoryPlan) -> Int] = []
     /// The shares of the memory limit that only features use. A feature that is on removes its own.
-    package var unusedMemory: Set<MemoryShare> = [
+    @Supplied package var unusedMemory: Set<MemoryShare> = [
         .journal, .sync, .etcdKeyspace, .kubernetesDNS, .dohBuffers, .transferJournal, .siteCopies,
     ]
     /// What the APIs declare about their entries in the store.
-    package var apiProfiles: [APIProfile] = []
+    @Supplied package var apiProfiles: [APIProfile] = []
     /// The copies of the registry that features hold.
-    package var registryCopies: Set<MemoryPlan.RegistryCopy> = []
+    @Supplied package var registryCopies: Set<MemoryPlan.RegistryCopy> = []
 
     package init(_ values: SettingValues, hostName: String) throws(UserError) {
         self.hostName = hostName
         http = try HTTPConfiguration(values)
         dns = try DNSConfiguration(values)
         dnsClientLimit = DNSClientLimit.Rules(values)
-        registryDomains = dns.tenants.all.flatMap(\.domains)
-        servedDomains = registryDomains
+        let domains: [OwnerName] = dns.tenants.all.flatMap(\.domains)
+        registryDomains = domains
+        servedDomains = domains
         registry = try RegistryConfiguration(values)
         health = HealthConfiguration(values)
         store = StoreKind(values)
