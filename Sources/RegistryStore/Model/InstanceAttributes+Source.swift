@@ -7,8 +7,6 @@ private enum ExtraField {
     static let namespace = "kubernetes_namespace"
     static let hostName = "kubernetes_hostname"
     static let portNames = "kubernetes_ports"
-    /// Eureka's name for the field, because a mirrored Eureka instance stores its own fields in `extra`.
-    static let leaseSeconds = "durationInSecs"
 }
 
 extension InstanceAttributes {
@@ -63,12 +61,6 @@ extension Entry {
         if let endpoint = instance?.endpoint, !endpoint.isEmpty { return endpoint }
         guard let registration else { return "" }
         return SkyDNSMessage.defaultEndpoint(registration.host, registration.port)
-    }
-
-    /// The instance's lease duration in the registry that it is mirrored from, or nil if that is unknown.
-    package var mirroredLeaseSeconds: Int64? {
-        guard isFromSource, let extra = instance?.extra else { return nil }
-        return field(ExtraField.leaseSeconds, in: extra)?.int64Value
     }
 }
 

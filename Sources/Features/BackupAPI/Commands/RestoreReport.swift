@@ -56,7 +56,7 @@ struct RestoreReport {
             case .skipped: "skip"
             case .failed: "reject"
             }
-        let entry = "\(step.id.kind == .consulNode ? "Consul node" : step.id.kind.rawValue) \(step.id.displayName)"
+        let entry = "\(step.id.kind.noun) \(step.id.displayName)"
         return PlainText.oneLine(
             "\(item.namespace): \(isDryRun ? "would \(action)" : step.outcome.rawValue) \(entry)"
                 + (step.result.reason.map { ": \($0)" } ?? ""))

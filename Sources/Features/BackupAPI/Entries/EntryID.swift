@@ -9,6 +9,20 @@ struct EntryID: Hashable, Sendable {
         case consulNode = "consul_node"
         /// Only in exports.
         case consulSession = "consul_session"
+
+        /// The kinds that only a `BackupSection` interprets, with the field that identifies such a record.
+        static let apiRecords: KeyValuePairs<Kind, String> = [.consulNode: "Node", .consulSession: "ID"]
+
+        var isInBackups: Bool { self != .consulSession }
+
+        /// The name for people.
+        var noun: String {
+            switch self {
+            case .consulNode: "Consul node"
+            case .consulSession: "Consul session"
+            default: rawValue
+            }
+        }
     }
 
     let kind: Kind
@@ -44,7 +58,7 @@ struct EntryID: Hashable, Sendable {
         func bytes(_ field: String) -> [UInt8]? {
             json.member(field)?.stringValue.flatMap { Base64Text.decode($0.utf8) }
         }
-        guard let kind = json.member("kind")?.stringValue.flatMap({ Kind(rawValue: $0) }), kind != .consulSession,
+        guard let kind = json.member("kind")?.stringValue.flatMap({ Kind(rawValue: $0) }), kind.isInBackups,
             let name = bytes("name"),
             let instance = kind == .instance ? bytes("instance") : []
         else { return nil }

@@ -75,10 +75,8 @@ extension SavedEntry {
         } else if let path = try json.bytes("directory") {
             guard path.first == UInt8(ascii: "/") else { throw .expected("a path like \"/a/b\" in \"directory\"") }
             self.init(kind: .directory(path), lease: try Self.lease(json))
-        } else if let node = json.member("consul_node") {
-            self.init(kind: .apiRecord(.consulNode, node))
-        } else if let session = json.member("consul_session") {
-            self.init(kind: .apiRecord(.consulSession, session))
+        } else if let kind = EntryID.Kind.apiRecords.first(where: { json.member($0.key.rawValue) != nil })?.key {
+            self.init(kind: .apiRecord(kind, json.member(kind.rawValue) ?? .null))
         } else if let drain = json.member("drain") {
             self.init(kind: .drain(try DrainRecord(exported: drain)))
         } else if json.member("policy") != nil {
@@ -92,7 +90,8 @@ extension SavedEntry {
         } else {
             throw .expected(
                 "an object with \"instance\", \"definition\", \"key\", \"directory\", \"drain\", \"policy\", "
-                    + "\"record\", \"consul_node\" or \"consul_session\"")
+                    + "\"record\", "
+                    + EntryID.Kind.apiRecords.map { "\"\($0.key.rawValue)\"" }.joined(separator: " or "))
         }
     }
 

@@ -69,7 +69,7 @@ struct SavedEntry: Sendable {
         case .key(let key): EntryID(.key, name: key.key)
         case .directory(let path): EntryID(.directory, name: path)
         case .apiRecord(let kind, let value):
-            EntryID(kind, value.member(kind == .consulNode ? "Node" : "ID")?.stringValue)
+            EntryID(kind, EntryID.Kind.apiRecords.first { $0.key == kind }.map { value.text($0.value) })
         case .drain(let record): EntryID(.drain, record.target.entryName)
         case .policy(let service, _): EntryID(.policy, service)
         case .record(let record): EntryID(.record, record.entryName)
@@ -80,15 +80,13 @@ struct SavedEntry: Sendable {
     var name: String {
         switch id.kind {
         case .instance, .definition, .key, .directory: id.displayName
-        case .consulNode: "Consul node \(id.displayName)"
-        case .consulSession: "Consul session \(id.displayName)"
         case .drain, .policy: "\(id.kind.rawValue) of \(id.displayName)"
-        case .record: "record \(id.displayName)"
+        default: "\(id.kind.noun) \(id.displayName)"
         }
     }
 
     /// Whether a backup can contain the entry.
-    var isPermanent: Bool { lease == .never && id.kind != .consulSession }
+    var isPermanent: Bool { lease == .never && id.kind.isInBackups }
 
     /// The instance ID that the entry claims. If several entries claim one ID, the last one written owns it.
     var claimedID: String? {

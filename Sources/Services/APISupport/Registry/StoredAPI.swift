@@ -1,3 +1,4 @@
+import JSON
 package import RegistryStore
 
 /// How to recognize the data of an optional API in the store.
@@ -23,6 +24,8 @@ package struct StoredAPI: Hashable, Sendable {
     package static let all: [StoredAPI] = [consul, eureka]
     /// The prefix of the nodes among Consul's records.
     package static let consulNodePrefix: [UInt8] = Array("node/".utf8)
+    /// The field of a mirrored Eureka instance's `extra` that has its lease, in seconds.
+    fileprivate static let eurekaLeaseField: String = "durationInSecs"
 
     /// The name of the feature, and of its package trait.
     package let name: String
@@ -43,4 +46,13 @@ package struct StoredAPI: Hashable, Sendable {
     package static func owner(ofOrigin origin: String?) -> StoredAPI? { all.first { $0.origin == origin } }
 
     package static func owner(ofKey key: [UInt8]) -> StoredAPI? { all.first { $0.keyPrefix.map(key.starts) == true } }
+}
+
+extension Entry {
+    /// The instance's lease duration in the registry that it is mirrored from, or nil if that is unknown.
+    package var mirroredLeaseSeconds: Int64? {
+        guard isFromSource, let extra = instance?.extra else { return nil }
+        // Other sources may store anything in `extra`.
+        return (try? JSONValue.parse(extra))?.member(StoredAPI.eurekaLeaseField)?.int64Value
+    }
 }
