@@ -41,8 +41,9 @@ struct SnapshotAliasTests {
         let source = RecordSource(view: server.view, stubs: nil, deadlines: server.registry.deadlines, maxRRsetSize: 5)
         let cache = AliasCache(maxSteps: 10, maxRRsetSize: 5)
         var lookup = Lookup(
-            queryName: TreeName.root, type: .a, client: IPAddress(octets: []), tenant: Domains.defaultTenant,
-            deadlines: server.registry.deadlines, now: 0, unixSeconds: 0)
+            queryName: TreeName.root, type: .a, tenant: Domains.defaultTenant,
+            inputs: LookupInputs(
+                client: IPAddress(octets: []), deadlines: server.registry.deadlines, now: 0, unixSeconds: 0))
         let counts = try ["web", "db", "web"].map { service in
             let target = try OwnerName("\(service).skydns.local").wire
             let found = cache.follow(target, types: [.a], chain: [TreeName.root], using: source.resolver, &lookup)

@@ -88,9 +88,10 @@ import Testing
         let base = view.base
         let question = try OwnerName(name).wire
         var lookup = Lookup(
-            queryName: question, type: .a, client: IPAddress(octets: []),
-            tenant: Domains.defaultTenant,
-            deadlines: server.registry.deadlines, now: server.time.milliseconds, unixSeconds: 0)
+            queryName: question, type: .a, tenant: Domains.defaultTenant,
+            inputs: LookupInputs(
+                client: IPAddress(octets: []), deadlines: server.registry.deadlines, now: server.time.milliseconds,
+                unixSeconds: 0))
         let resolver = view.resolver(base, &lookup)
         let resolution = resolver.resolve(&lookup)
         try meanwhile()

@@ -40,18 +40,19 @@ extension SignedComposer {
         let found = (try? OwnerName(wire: set.owner)).flatMap { owner in
             let rrset = Zone.RRset(
                 owner: owner, type: set.type, ttl: originalTTL, rdata: set.records.map(\.data.uncompressed))
-            return lookup.maySign
+            return lookup.inputs.maySign
                 ? zone.signer.signatures(for: rrset, in: zone.apex, origin: origin)
                 : zone.signer.cachedSignatures(for: rrset, in: zone.apex, origin: origin)
         }
         guard let found else {
-            lookup.missingSignature = lookup.maySign ? .signingFailed : .notCached(origin == .stored ? .high : .low)
+            lookup.missingSignature =
+                lookup.inputs.maySign ? .signingFailed : .notCached(origin == .stored ? .high : .low)
             return
         }
         set.signatures = found.rdata
         set.isSignedOnline = true
-        let seconds = min(found.refreshAtSeconds - lookup.unixSeconds, Self.maxSignedResponseSeconds)
-        lookup.validUntil = min(lookup.validUntil, lookup.now + seconds * 1000)
+        let seconds = min(found.refreshAtSeconds - lookup.inputs.unixSeconds, Self.maxSignedResponseSeconds)
+        lookup.validUntil = min(lookup.validUntil, lookup.inputs.now + seconds * 1000)
     }
 
     /// How long a signed response is cached at most. Responses expire by the monotonic clock and signatures by the wall

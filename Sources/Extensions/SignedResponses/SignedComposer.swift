@@ -150,7 +150,8 @@ struct SignedComposer {
             lookup.missingSignature = .notCached(.low)
         }
         if !isExact || draws.count < selections.count {
-            lookup.validUntil = min(lookup.validUntil, lookup.now + Self.millisecondsPerDraw * Int64(draws.count))
+            lookup.validUntil = min(
+                lookup.validUntil, lookup.inputs.now + Self.millisecondsPerDraw * Int64(draws.count))
         }
         var answer = ComposedAnswer(type: lookup.type)
         if !draws.isEmpty { answer.signed = .alternatives(alternatives, draws: draws) }

@@ -41,11 +41,11 @@ extension DNSView {
 
     private func readContents(at owner: OwnerName, deadlines: LeaseDeadlines, includesRRsets: Bool) -> NameContents? {
         let (base, name, now) = (base, owner.wire, clock.monotonicMilliseconds())
-        var lookup = Lookup(
-            queryName: name, type: .cname, client: IPAddress.unspecified, tenant: domains.tenant(ofName: name),
-            deadlines: deadlines, now: now, unixSeconds: clock.unixMilliseconds() / 1000)
+        var inputs = LookupInputs(
+            client: .unspecified, deadlines: deadlines, now: now, unixSeconds: clock.unixMilliseconds() / 1000)
         // An update is authorized by its key, so it sees what its tenant's own clients see.
-        lookup.caller = Caller(tenant: domains.owner(of: name) ?? Domains.defaultTenant, client: lookup.client)
+        inputs.caller = Caller(tenant: domains.owner(of: name) ?? Domains.defaultTenant, client: inputs.client)
+        var lookup = Lookup(queryName: name, type: .cname, tenant: domains.tenant(ofName: name), inputs: inputs)
         lookup.flags.isRecursionDesired = false
         var resolver = resolver(base, &lookup)
         let dynamic: [DynamicRecord] = resolver.dynamicRRsets(at: name)?.records ?? []

@@ -69,6 +69,7 @@ final class TapRing: QueryRecorder, @unchecked Sendable {
     /// Copies `count` bytes into the ring at `position`, wrapping around at the end.
     private func copy(_ bytes: UnsafeRawBufferPointer, _ count: Int, at position: Int) {
         guard count > 0, let source = bytes.baseAddress, let ring = unsafe buffer.baseAddress else { return }
+        assert(count <= bytes.count && count <= capacity)
         let offset = position % capacity
         let first = min(count, capacity - offset)
         unsafe (ring + offset).copyMemory(from: source, byteCount: first)
@@ -81,6 +82,7 @@ final class TapRing: QueryRecorder, @unchecked Sendable {
     func take(_ body: (TappedQuery) -> Void) {
         let start = taken.load(ordering: .relaxed)
         let end = written.load(ordering: .acquiring)
+        assert(start <= end && end - start <= capacity)
         guard end > start else { return }
         let offset = start % capacity
         let first = min(end - start, capacity - offset)

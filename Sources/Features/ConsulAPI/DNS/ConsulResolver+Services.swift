@@ -123,7 +123,9 @@ extension ConsulResolver {
             guard let (target, addresses) = target(of: registration.host, on: node) else { continue }
             let current = domain.directory.healthDependentWeight(of: member.entry)
             // A change of health alone does not invalidate cached responses.
-            if current != nil { lookup.validUntil = min(lookup.validUntil, lookup.now + Resolver.sampleMilliseconds) }
+            if current != nil {
+                lookup.validUntil = min(lookup.validUntil, lookup.inputs.now + Resolver.sampleMilliseconds)
+            }
             let weight: UInt16 =
                 registration.srvWeight == 0 ? 0 : UInt16(clamping: current ?? max(1, registration.weight))
             let data = PlainRecord.Data.srv(1, weight, UInt16(truncatingIfNeeded: registration.port), target)

@@ -56,7 +56,7 @@ extension HostsTable {
             route != .upstreams || TreeName.labelCount(name) >= resolver.configuration.ndots
         else { return Sections() }
         let question = ExternalQuestion(name: owner, type: type, stubZone: route.stubZone)
-        guard let answer = lookup.externals[question] else {
+        guard let answer = lookup.inputs.externals[question] else {
             lookup.missing.insert(question)
             return Sections(end: .notQueried)
         }

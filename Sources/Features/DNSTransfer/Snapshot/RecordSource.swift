@@ -48,10 +48,12 @@ struct RecordSource {
     }
 
     /// The client has no address, so that it sees only the unrestricted tenants in a reverse zone.
-    private static func lookup(_ name: [UInt8], tenant: Int?, _ deadlines: LeaseDeadlines) -> Lookup {
-        Lookup(
-            queryName: name, type: .a, client: IPAddress.unspecified, tenant: tenant, deadlines: deadlines, now: 0,
-            unixSeconds: 0)
+    private static func lookup(_ name: [UInt8], tenant: Int?, _ deadlines: LeaseDeadlines, aliases: AliasCache? = nil)
+        -> Lookup
+    {
+        var inputs = LookupInputs(client: .unspecified, deadlines: deadlines, now: 0, unixSeconds: 0)
+        if let aliases { inputs.aliasFollower = aliases.follow }
+        return Lookup(queryName: name, type: .a, tenant: tenant, inputs: inputs)
     }
 
     /// Returns the records at a lowercased name in the context's zone.
@@ -70,8 +72,8 @@ struct RecordSource {
             return result
         }
         guard isAnswered(name, from: zone) else { return Result() }
-        var lookup = Self.lookup(name, tenant: resolver.domains.tenant(ofName: name), deadlines)
-        lookup.aliasFollower = context.aliases.follow
+        var lookup = Self.lookup(
+            name, tenant: resolver.domains.tenant(ofName: name), deadlines, aliases: context.aliases)
         if let listed = resolver.zones.hosts?.answer(for: name, types: [.a, .aaaa, .ptr]),
             resolver.isListedForClient(name, &lookup)
         {

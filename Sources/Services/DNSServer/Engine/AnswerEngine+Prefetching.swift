@@ -33,11 +33,13 @@ extension AnswerEngine {
 
     /// Parses a query into `slot` (below 64), hashes its name and prefetches its hash table bucket.
     mutating func prepare(_ slot: Int, _ query: UnsafeRawPointer, length: Int) {
+        assert(slot >= 0 && slot < Self.slots)
         let base = slot &* Self.slotStride
         let parsed = unsafe QueryParser.parse(
             RawSpan(_unsafeStart: query, byteCount: length &+ 16), length: length)
         unsafe scratch.store(parsed, at: base &+ Self.parsedOffset)
         guard parsed.disposition == .answer else { return }
+        assert(parsed.nameLength <= TreeName.maxBytes && parsed.bodyOffset <= length)
         let hash = unsafe table.fold(query + WireFormat.headerSize, parsed.nameLength, to: nameBuffer(at: base))
         unsafe scratch.store(hash, at: base &+ Self.hashOffset)
         unsafe cdatagram_prefetch(table.prefetchAddress(hash))

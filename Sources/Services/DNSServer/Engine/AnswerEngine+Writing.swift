@@ -66,6 +66,7 @@ extension AnswerEngine {
         sole block: AnswerBlock, for parsed: ParsedQuery, query: UnsafeRawPointer, to output: ResponseBuffer
     ) -> AnswerResult {
         let out = unsafe output.bytes
+        assert(block.isSole)
         let isService = parsed.qtype.rawValue == AnswerBlock.serviceType
         let base = parsed.bodyOffset
         let service = isService ? AnswerBlock.serviceSize &+ parsed.nameLength : 0
@@ -149,6 +150,7 @@ extension AnswerEngine {
                 (answers, bytes) = rotation.fitting(block, answers: min(answers, maxAnswers), room: room)
             }
         }
+        assert(bytes <= room && bytes <= block.bodyBytes)
         let source = unsafe block.body
         let body = unsafe out + base
         if rotation.isRotated {
@@ -362,6 +364,7 @@ extension AnswerEngine {
         let bytes = template.bodyLength
         let fits = base &+ bytes &+ parsed.optSize <= output.maxLength
         unsafe out.copyMemory(from: query, byteCount: base)
+        assert(base &+ parsed.optSize <= output.maxLength)
         if fits {
             let body = unsafe out + base
             unsafe body.copyMemory(from: template.body, byteCount: bytes)

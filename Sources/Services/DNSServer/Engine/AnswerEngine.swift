@@ -214,6 +214,7 @@ package struct AnswerEngine: ~Copyable {
     ) -> AnswerResult {
         let result = unsafe answerUnfinished(
             slot, query, length: length, out: out, capacity: capacity, transport: transport, client: client())
+        assert(result.length <= capacity)
         return unsafe finish(
             result, query: query, length: length, out: out, capacity: capacity, transport: transport, client: client())
     }

@@ -20,12 +20,14 @@ struct RecordSelection {
         unsafe Int(block.load(position &* Self.positionSize, as: UInt16.self))
     }
     @inline(__always) func setRecord(_ record: Int, at position: Int) {
+        assert(record < Self.maxRecords && position < Self.maxRecords)
         unsafe block.store(UInt16(truncatingIfNeeded: record), at: position &* Self.positionSize)
     }
     @inline(__always) func ttlOffset(at position: Int) -> Int {
         unsafe Int(block.load(position &* Self.positionSize &+ 2, as: UInt16.self))
     }
     @inline(__always) func setTTLOffset(_ offset: Int, at position: Int) {
+        assert(offset <= UInt16.max && position < Self.maxRecords)
         unsafe block.store(UInt16(truncatingIfNeeded: offset), at: position &* Self.positionSize &+ 2)
     }
 
@@ -81,6 +83,7 @@ extension AnswerEngine {
             (additionals, bytes) = unsafe copyAdditionals(
                 ofAnswers: answers, of: block, to: body, bodyOffset: base, at: bytes, room: room)
         }
+        assert(bytes <= room)
         let truncated = answers < selected || flags & AnswerBlock.Flag.partial != 0
         let authoritative = flags & AnswerBlock.Flag.authoritative != 0 ? WireFormat.Header.authoritative : 0
         unsafe writeHeader(

@@ -128,7 +128,7 @@ extension Resolver {
             // Let the next scan begin elsewhere, so that it collects other members.
             if let start = first.next { view.readTree { $0.continueSamples(below: node, at: start) } }
         } else if preferred.count > ViewTree.maxUnsampledMembers {
-            lookup.validUntil = min(lookup.validUntil, lookup.now + lookup.sampleMilliseconds)
+            lookup.validUntil = min(lookup.validUntil, lookup.inputs.now + lookup.sampleMilliseconds)
         }
         lookup.notes?.noteScan(of: node, total: total, priority: selection.activePriority)
         return Array(preferred.prefix(ViewTree.sampleMembers))

@@ -33,12 +33,14 @@ struct SelectionTable {
 
     @unsafe @inline(__always)
     init(_ block: RawBlock, count: Int) {
+        assert(count >= 1)
         unsafe self.block = block
         self.count = count
     }
 
     /// Fills the table. The plan must have `count` candidates.
     func store(_ plan: SelectionPlan) {
+        assert(plan.candidates.count == count)
         unsafe block.store(UInt16(plan.limit), at: Offset.limit)
         unsafe block.store(UInt16(plan.isWeighted ? 1 : 0), at: Offset.isWeighted)
         for (index, candidate) in plan.candidates.enumerated() {

@@ -95,13 +95,13 @@ extension DNSView {
     /// the caller must build the reply.
     func cacheProvided(_ resolution: ComposedResult, _ lookup: Lookup, _ base: Base) -> Reply? {
         // An alias chain depends on names in other scopes.
-        guard let key = lookup.providedKey, !lookup.dependsOnOthers, lookup.externals.isEmpty else { return nil }
+        guard let key = lookup.providedKey, !lookup.dependsOnOthers, lookup.inputs.externals.isEmpty else { return nil }
         var answer: ComposedAnswer
         switch resolution {
         case .nxdomain where key.isMissing: answer = .noData(ProvidedResponses.missingType)
         case .answer(let composed, _) where !key.isMissing && Self.isCacheable(lookup.type):
             answer = composed
-            answer.variant = lookup.variant
+            answer.variant = lookup.inputs.variant
             if answer.isNoData, lookup.maxNegativeTTL != .max { answer.uniformTTLCap = lookup.maxNegativeTTL }
         default: return nil
         }

@@ -9,7 +9,7 @@ package struct QueryFlags {
     package var isCheckingDisabled = false
 }
 
-/// The inputs and accumulated state for resolving one query from the view.
+/// The working state for resolving one query from the view.
 package struct Lookup {
     /// A sample cannot show that the whole set belongs to one service, so only the name's own policy may apply to it.
     struct Sample {
@@ -17,25 +17,15 @@ package struct Lookup {
         let service: ServiceKey?
     }
 
+    package let inputs: LookupInputs
     /// The lowercased query name in wire format. It is replaced while an alias target is resolved like a query.
     package var queryName: [UInt8]
     /// The query type. For an ANY query, this is set to each candidate type in turn.
     package var type: RRType
-    /// The variant of the response to compose.
-    var variant = ResponseVariant.plain
-    /// The client's address. Cached responses may depend on it only through `locality`.
-    package let client: IPAddress
     var locality = LocalityContext()
     /// The tenant whose names the response may show. See `Domains`.
     package var tenant: Int?
     package var flags = QueryFlags()
-    let deadlines: LeaseDeadlines
-    /// The current time in monotonic milliseconds.
-    package let now: Int64
-    /// The current Unix time in seconds, used for the SOA serial.
-    package let unixSeconds: Int64
-    /// The upstream responses, when a deferred query is retried.
-    package let externals: [ExternalQuestion: ExternalAnswer]
     /// Another server's response to the query itself, if its CNAME chain may continue on another route.
     package let forwardedAnswer: ExternalAnswer?
     /// The names that were followed before `queryName`, while it is an alias target.
@@ -52,18 +42,10 @@ package struct Lookup {
     package var stepBudget: Int?
     /// Set when a walk was skipped because of `stepBudget`. The result is then incomplete and must be discarded.
     package var slowPriority: SlowQueryQueue.Priority?
-    /// Whether the calling thread may compute signatures.
-    package var maySign = false
     /// Set when an RRset could not be signed. The result must then be discarded.
     package var missingSignature: MissingSignature?
     /// Whether clients can invent any number of names of this form that all need the same walk.
     package var isOpenEnded = false
-    /// Whether the registry is loaded and known to be current.
-    var knowsRegistry = true
-    /// Whether a source of the default namespace had yet to be loaded when the lookup began.
-    var awaitsSource = false
-    /// Whether the registry lacked replicated entries when the lookup began.
-    var lacksEntries = false
     /// Whether a name was looked up in a `RecordProvider` that has yet to be loaded.
     var awaitsProvider = false
     /// Whether a name needed the copy of a site that has yet to be loaded.
@@ -95,27 +77,16 @@ package struct Lookup {
     /// The number of aliases that may still be followed. This stops aliases to large sets of aliases from multiplying
     /// the work.
     var chainBudget = 1024
-    /// Replaces `Resolver.follow` and its limits while a zone snapshot resolves addresses.
-    package var aliasFollower:
-        ((_ target: [UInt8], Set<RRType>, _ chain: [[UInt8]], Resolver, inout Lookup) -> Sections)?
     /// Collects the explanation of the response. Nil for ordinary DNS queries.
     package var notes: (any LookupObserver)?
-    /// Replaces `client` in access checks, for explanations and dynamic updates.
-    package var caller: Caller?
 
-    package init(
-        queryName: [UInt8], type: RRType, client: IPAddress, tenant: Int?, deadlines: LeaseDeadlines, now: Int64,
-        unixSeconds: Int64, externals: [ExternalQuestion: ExternalAnswer] = [:]
-    ) {
+    package init(queryName: [UInt8], type: RRType, tenant: Int?, inputs: LookupInputs) {
         self.queryName = queryName
         self.type = type
-        self.client = client
         self.tenant = tenant
-        self.deadlines = deadlines
-        self.now = now
-        self.unixSeconds = unixSeconds
-        self.externals = externals
-        forwardedAnswer = externals.isEmpty ? nil : externals[ExternalQuestion(name: queryName, type: type)]
+        self.inputs = inputs
+        forwardedAnswer =
+            inputs.externals.isEmpty ? nil : inputs.externals[ExternalQuestion(name: queryName, type: type)]
     }
 
     /// Returns `record` with its TTL and lease limited to those of `other`.
@@ -127,9 +98,9 @@ package struct Lookup {
             record.deadlineSlot = slots.1
         } else if slots.1 != LeaseDeadlines.none, slots.0 != slots.1 {
             // A record can track only one lease. Either one may be renewed, so recompose soon.
-            validUntil = min(validUntil, now + 1000)
-            let left = deadlines.answerMilliseconds(slots.0, now: now)
-            if deadlines.answerMilliseconds(slots.1, now: now) < left { record.deadlineSlot = slots.1 }
+            validUntil = min(validUntil, inputs.now + 1000)
+            let left = inputs.deadlines.answerMilliseconds(slots.0, now: inputs.now)
+            if inputs.deadlines.answerMilliseconds(slots.1, now: inputs.now) < left { record.deadlineSlot = slots.1 }
         }
         return record
     }
@@ -145,8 +116,8 @@ package struct Lookup {
     /// Marks the response as a sample of a larger set, so that it is cached only briefly.
     package mutating func markSampled() {
         isPartial = true
-        let lifetime = variant == .dnssec ? Self.signedSampleMilliseconds : sampleMilliseconds
-        validUntil = min(validUntil, now + lifetime)
+        let lifetime = inputs.variant == .dnssec ? Self.signedSampleMilliseconds : sampleMilliseconds
+        validUntil = min(validUntil, inputs.now + lifetime)
     }
 
     /// Every sample needs a new signature, and its client repeats the query over TCP, so it is cached for longer.

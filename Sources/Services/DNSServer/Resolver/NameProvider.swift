@@ -44,7 +44,7 @@ extension Resolver {
         // A query that has been forwarded comes back if its CNAME chain leads to another route.
         if listed == nil, let sections = forwardedSections(&lookup) { return finish(sections, location: nil, &lookup) }
         // The most common names skip the providers, and get the same records as from `ownRecords`.
-        if listed == nil, lookup.variant == .plain, let plain = plainAnswer(&lookup) { return plain }
+        if listed == nil, lookup.inputs.variant == .plain, let plain = plainAnswer(&lookup) { return plain }
         switch listed ?? (lookup.type == .any ? findAny(&lookup) : find(&lookup)) {
         case .sections(let sections, let location): return finish(sections, location: location, &lookup)
         case .nxdomain where isAboveOtherRoute(lookup.queryName): return finish(Sections(), location: nil, &lookup)

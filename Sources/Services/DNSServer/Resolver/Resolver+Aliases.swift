@@ -42,7 +42,7 @@ extension Resolver {
     package func follow(
         _ target: [UInt8], types: Set<RRType>, chain: [[UInt8]], aliasOwner: [UInt8]? = nil, _ lookup: inout Lookup
     ) -> Sections {
-        if let follower = lookup.aliasFollower { return follower(target, types, chain, self, &lookup) }
+        if let follower = lookup.inputs.aliasFollower { return follower(target, types, chain, self, &lookup) }
         let folded = TreeName.folded(target)
         guard lookup.outerChain.count + chain.count <= Self.maxChainLength, !chain.contains(folded),
             !lookup.outerChain.contains(folded)
@@ -87,8 +87,8 @@ extension Resolver {
         of target: [UInt8], route: NameRoute, types: Set<RRType>, chain: [[UInt8]], _ lookup: inout Lookup
     ) -> Sections? {
         let folded = TreeName.folded(target)
-        if !lookup.knowsRegistry, isInRegistryDomain(folded) {
-            lookup.validUntil = min(lookup.validUntil, lookup.now + Self.sampleMilliseconds)
+        if !lookup.inputs.knowsRegistry, isInRegistryDomain(folded) {
+            lookup.validUntil = min(lookup.validUntil, lookup.inputs.now + Self.sampleMilliseconds)
             return Sections(end: .unanswered)
         }
         let zone = zone(of: folded)
@@ -301,7 +301,7 @@ extension Resolver {
         // The zone file could not be read, so the name may exist.
         guard zones.zones[zone]?.authority.isKnown ?? true else { return Sections(end: .unanswered) }
         if mayBeUnknownEntry(name, lookup) {
-            lookup.validUntil = min(lookup.validUntil, lookup.now + Self.sampleMilliseconds)
+            lookup.validUntil = min(lookup.validUntil, lookup.inputs.now + Self.sampleMilliseconds)
             return Sections(end: .unanswered)
         }
         let exists = isAboveOtherRoute(name) || isBetweenZones(name, lookup)

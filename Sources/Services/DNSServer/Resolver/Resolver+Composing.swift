@@ -10,7 +10,7 @@ extension Resolver {
             return .external(MissingAnswers(lookup.missing, isOptional: isOptional))
         }
         let found = failingUnresolvedAlias(found, &lookup)
-        let location = lookup.externals.isEmpty && lookup.isCacheable ? location : nil
+        let location = lookup.inputs.externals.isEmpty && lookup.isCacheable ? location : nil
         lookup.isCacheable = location != nil
         if found.answers.isEmpty, !found.end.isInconclusive {
             var answer = ComposedAnswer.noData(lookup.type)
@@ -58,7 +58,7 @@ extension Resolver {
 
     /// Encodes the three sections. Compression pointers can only reach offsets below 0x4000.
     package func compose(_ sections: Sections, _ lookup: inout Lookup) -> ComposedAnswer {
-        if lookup.variant == .dnssec, let signed = zones.signing?.compose(sections, &lookup, using: self) {
+        if lookup.inputs.variant == .dnssec, let signed = zones.signing?.compose(sections, &lookup, using: self) {
             return signed
         }
         if let policy = sections.policy, let chosen = composeSelection(sections, policy: policy, &lookup) {
@@ -229,7 +229,8 @@ extension PlainRecord {
         weight += other.weight
         guard deadlineSlot != LeaseDeadlines.none, deadlineSlot != other.deadlineSlot else { return }
         func left(_ slot: UInt32) -> Int64 {
-            slot == LeaseDeadlines.none ? .max : lookup.deadlines.answerMilliseconds(slot, now: lookup.now)
+            slot == LeaseDeadlines.none
+                ? .max : lookup.inputs.deadlines.answerMilliseconds(slot, now: lookup.inputs.now)
         }
         if left(other.deadlineSlot) > left(deadlineSlot) { deadlineSlot = other.deadlineSlot }
     }

@@ -36,7 +36,7 @@ extension Resolver {
     /// Whether the client is in the networks of `--allow-recursion`. A response that depends on this is not cached.
     func isAllowedRecursion(_ lookup: inout Lookup) -> Bool {
         lookup.isCacheable = false
-        return router.rules.allows(lookup.caller?.client ?? lookup.client)
+        return router.rules.allows(lookup.inputs.caller?.client ?? lookup.inputs.client)
     }
 
     /// Whether a delegated name is resolved for the client, which otherwise gets a referral (RFC 1034 section 4.3.2).
@@ -58,7 +58,7 @@ extension Resolver {
     /// Whether this is a validator's DS query for the apex of a signed zone whose parent is on another server. The
     /// child cannot answer it, so it is forwarded if the client is allowed recursion (RFC 4035 §3.1.4.1).
     func forwardsDSQuery(zone number: Int, _ lookup: inout Lookup) -> Bool {
-        guard lookup.type == .ds, lookup.variant == .dnssec, zones.isSigned(number),
+        guard lookup.type == .ds, lookup.inputs.variant == .dnssec, zones.isSigned(number),
             let parent = TreeName.parent(of: lookup.queryName), zone(of: parent) == nil
         else { return false }
         return resolvesDelegation(through: router.forwardRoute(of: parent), &lookup)
@@ -67,7 +67,8 @@ extension Resolver {
     /// Whether the client may query the domains of a tenant.
     package func mayQuery(_ tenant: Int, _ lookup: Lookup) -> Bool {
         domains.isOpenToAll
-            || (lookup.caller?.mayQuery(tenant, in: domains) ?? domains.clients.allow(lookup.client, tenant))
+            || (lookup.inputs.caller?.mayQuery(tenant, in: domains)
+                ?? domains.clients.allow(lookup.inputs.client, tenant))
     }
 
     /// Returns the records of a target from the servers of its route. If they have not been fetched yet, adds the
@@ -89,7 +90,7 @@ extension Resolver {
         let isShort: Bool = route == .upstreams && TreeName.labelCount(name) < configuration.ndots
         for type in types.sorted(by: { $0.rawValue < $1.rawValue }) {
             let question = ExternalQuestion(name: name, type: type, stubZone: route.stubZone)
-            guard let answer = lookup.externals[question] else {
+            guard let answer = lookup.inputs.externals[question] else {
                 lookup.missing.insert(question)
                 continue
             }

@@ -85,7 +85,7 @@ extension Resolver {
             lookup.notes?.find(preferred, at: node, named: view.read { $0.tree.ownName(of: node) }, of: nil)
             return Self.collapse(preferred)
         }
-        if part.isLarge { lookup.validUntil = min(lookup.validUntil, lookup.now + lookup.sampleMilliseconds) }
+        if part.isLarge { lookup.validUntil = min(lookup.validUntil, lookup.inputs.now + lookup.sampleMilliseconds) }
         if !part.isWhole { noteSample(of: node, &lookup) }
         let members = Self.members(of: part.elements)
         if let notes = lookup.notes {

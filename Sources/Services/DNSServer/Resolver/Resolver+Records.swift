@@ -103,9 +103,10 @@ extension Resolver {
         let zone = zone.applying(override)
         var rdata = zone.mname + zone.rname
         // Without a serial from a zone file, the serial is the Unix time rounded down to the hour.
-        let hour = lookup.unixSeconds / 3600 * 3600
+        let hour = lookup.inputs.unixSeconds / 3600 * 3600
         if zone.serial == nil {
-            lookup.validUntil = min(lookup.validUntil, lookup.now + (hour + 3600 - lookup.unixSeconds) * 1000)
+            lookup.validUntil = min(
+                lookup.validUntil, lookup.inputs.now + (hour + 3600 - lookup.inputs.unixSeconds) * 1000)
         }
         let serial = zone.serial ?? UInt32(truncatingIfNeeded: hour)
         for value in [serial, zone.timers.0, zone.timers.1, zone.timers.2, zone.timers.3] {
@@ -179,7 +180,7 @@ extension Resolver {
     /// Returns the serial for the answer to an SOA query, or nil if the zone has its own or that of transfers.
     private func serialAfterUpdates(of zone: ServedZone, _ lookup: inout Lookup) -> SOAOverride? {
         guard !zones.authoritySettings.allowsTransfers, !zone.isPresigned else { return nil }
-        let now = lookup.unixSeconds
+        let now = lookup.inputs.unixSeconds
         return view.read { $0.updateSerials.serial(of: zone.authority, unixSeconds: now) }.map { serial in
             // An ANY response includes the record, and is cached.
             lookup.dependsOnOthers = true

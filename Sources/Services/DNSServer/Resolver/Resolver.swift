@@ -51,8 +51,8 @@ package struct Resolver {
     /// Whether a missing name may belong to a registry or source that has not been loaded yet, or to an entry that did
     /// not fit.
     func mayBeUnknownEntry(_ name: [UInt8], _ lookup: Lookup) -> Bool {
-        let lacksEntries: Bool = lookup.lacksEntries || !lookup.knowsRegistry
-        guard lookup.awaitsSource || lacksEntries, let zone = servedZone(of: name) else { return false }
+        let lacksEntries: Bool = lookup.inputs.lacksEntries || !lookup.inputs.knowsRegistry
+        guard lookup.inputs.awaitsSource || lacksEntries, let zone = servedZone(of: name) else { return false }
         if let scheme = zone.authority.scheme { return !(scheme is ProvidedDomain) }
         if zone.authority.isDomain { return lacksEntries || domains.owner(of: name) == Domains.defaultTenant }
         // The registry adds dynamic records and the PTR records of instances to a zone file.
@@ -66,7 +66,8 @@ package struct Resolver {
         let name = lookup.queryName
         guard resolution.isNegative, mayBeUnknownEntry(name, lookup) else { return false }
         if case .nxdomain = resolution { return true }
-        guard lookup.lacksEntries, [.a, .srv].contains(lookup.type) || lookup.node != nil, !domains.isDomain(name),
+        guard lookup.inputs.lacksEntries, [.a, .srv].contains(lookup.type) || lookup.node != nil,
+            !domains.isDomain(name),
             servedZone(of: name)?.find(name, table) == nil
         else { return false }
         return !hasMembers(name, &lookup)
@@ -140,7 +141,7 @@ package struct Resolver {
     /// another zone or a remote name. A validator looks for DS records at each name between two zones, and takes a
     /// signed NXDOMAIN to deny all names below (RFC 8020).
     package func isBetweenZones(_ name: [UInt8], _ lookup: Lookup) -> Bool {
-        guard lookup.variant == .dnssec, zone(of: name).map(zones.isSigned) == true else { return false }
+        guard lookup.inputs.variant == .dnssec, zone(of: name).map(zones.isSigned) == true else { return false }
         return zones.isAboveZone(name) || isAboveRemoteNames(name)
             || router.stubs?.hasZone(below: name, includingDefault: mayQuery(Domains.defaultTenant, lookup)) == true
     }
@@ -219,7 +220,7 @@ package struct Resolver {
             if let counts, !isShort {
                 // The type bitmap of a signed denial also denies TXT and MX records (RFC 8198).
                 isShort =
-                    types.contains(where: counts.has) || lookup.variant == .dnssec && counts.has(.txt)
+                    types.contains(where: counts.has) || lookup.inputs.variant == .dnssec && counts.has(.txt)
                     || node(of: source).map { node in view.read { $0.tree.memberCount(of: node) } } ?? 0 == 0
             }
             if isShort { lookup.maxNegativeTTL = UnavailableNames.maxNegativeTTL }

@@ -190,8 +190,10 @@ package struct ReverseNames {
             return listed.records.contains { $0.data == wanted.data } ? target : nil
         }
         var forward = Lookup(
-            queryName: name, type: wanted.type, client: lookup.client, tenant: resolver.domains.tenant(ofName: name),
-            deadlines: lookup.deadlines, now: lookup.now, unixSeconds: lookup.unixSeconds)
+            queryName: name, type: wanted.type, tenant: resolver.domains.tenant(ofName: name),
+            inputs: LookupInputs(
+                client: lookup.inputs.client, deadlines: lookup.inputs.deadlines, now: lookup.inputs.now,
+                unixSeconds: lookup.inputs.unixSeconds))
         (forward.node, forward.steps, forward.stepBudget) = (node, lookup.steps, lookup.stepBudget)
         let result = resolver.find(&forward)
         lookup.steps = forward.steps

@@ -82,6 +82,7 @@ extension AnswerEngine {
         var (first, index) = (0, 0)
         while first < records {
             let set = table.rrset(index)
+            assert(set.dataEnd <= set.end && set.end <= records)
             var left = deadlines.answerMilliseconds(block.slot(first, in: slots), now: now)
             var record = first &+ 1
             while record < set.dataEnd {

@@ -80,7 +80,7 @@ extension Resolver {
             if healthy.count > ViewTree.maxUnsampledMembers {
                 healthy.shuffle()
                 lookup.sampleMilliseconds = Self.remoteSampleMilliseconds
-                lookup.validUntil = min(lookup.validUntil, lookup.now + lookup.sampleMilliseconds)
+                lookup.validUntil = min(lookup.validUntil, lookup.inputs.now + lookup.sampleMilliseconds)
             } else {
                 healthy.sort { $0.label < $1.label }
             }

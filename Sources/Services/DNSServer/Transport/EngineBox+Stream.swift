@@ -35,6 +35,7 @@ extension EngineBox {
         stream.reserveCapacity(minimumWritableBytes: 64)
         let readable = stream.readerIndex..<stream.writerIndex
         value.enter(now: now, unixSeconds: clock.unixMilliseconds() / 1000)
+        assert(stream.writableBytes >= 64)
         // SAFETY: 64 bytes were reserved after the readable range.
         var done = unsafe stream.withVeryUnsafeBytes { bytes in
             unsafe answer(stream: UnsafeRawBufferPointer(rebasing: bytes[readable]), endpoints: endpoints, wait: wait)

@@ -156,6 +156,7 @@ package final class DatagramSocket: DatagramTransport, @unchecked Sendable {
     /// Returns the bytes in a receive slot, followed by padding. The length is 0 for a truncated datagram.
     @inline(__always)
     func received(_ slot: Int) -> (bytes: UnsafeRawPointer, length: Int) {
+        assert(slot >= 0 && slot < Self.count)
         var truncated: Int32 = 0
         let length = unsafe cdatagram_received_length(batch, Int32(truncatingIfNeeded: slot), &truncated)
         let bytes = unsafe UnsafeRawPointer(cdatagram_received_bytes(batch, Int32(truncatingIfNeeded: slot)))
@@ -169,6 +170,7 @@ package final class DatagramSocket: DatagramTransport, @unchecked Sendable {
 
     @inline(__always)
     func stage(_ slot: Int, answering received: Int, length: Int) {
+        assert(slot < Self.count && received < Self.count && length <= sendSize)
         unsafe cdatagram_stage(
             batch, Int32(truncatingIfNeeded: slot), Int32(truncatingIfNeeded: received),
             Int32(truncatingIfNeeded: length))
@@ -176,6 +178,7 @@ package final class DatagramSocket: DatagramTransport, @unchecked Sendable {
 
     @inline(__always)
     func flush(_ count: Int) -> SentDatagrams {
+        assert(count <= Self.count)
         let sent = unsafe cdatagram_flush(batch, Int32(truncatingIfNeeded: count))
         return SentDatagrams(
             refused: Int(sent.refused), segmented: Int(sent.joined), segmentFallbacks: Int(sent.parted))
@@ -259,6 +262,7 @@ struct OutgoingDatagrams {
 
     /// Sends and removes all responses.
     mutating func send() {
+        assert(datagrams.allSatisfy { $0.offset + $0.length <= bytes.count })
         // SAFETY: `append` recorded ranges that are within `bytes`, and the callee retains neither pointer.
         unsafe cdatagram_send_many(datagrams, Int32(datagrams.count), bytes)
         datagrams.removeAll(keepingCapacity: true)

@@ -74,6 +74,7 @@ final class XDPSocket: DatagramTransport, @unchecked Sendable {
 
     @inline(__always)
     func stage(_ slot: Int, answering received: Int, length: Int) {
+        assert(slot <= received && length <= sendSize)
         unsafe cxdp_stage(
             socket, Int32(truncatingIfNeeded: slot), Int32(truncatingIfNeeded: received),
             Int32(truncatingIfNeeded: length))

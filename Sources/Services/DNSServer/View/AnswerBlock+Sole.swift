@@ -58,6 +58,7 @@ extension AnswerBlock {
     var isSole: Bool { flags & Flag.sole != 0 }
 
     var sole: SoleRegistration {
+        assert(isSole)
         func number(_ offset: Int) -> UInt16 { unsafe UInt16(bigEndian: block.load(offset, as: UInt16.self)) }
         return SoleRegistration(
             address: soleAddress, port: number(SoleOffset.port), priority: number(SoleOffset.priority),

@@ -41,23 +41,25 @@ extension DNSView {
         while true {
             let base = self.base
             zones = base.zones.reader
+            var inputs = LookupInputs(
+                client: client, deadlines: deadlines, now: now, unixSeconds: unixSeconds, externals: externals)
+            inputs.variant = variant
+            inputs.maySign = maySign
+            inputs.caller = notes?.caller
+            inputs.knowsRegistry = base.hasContent && isRegistryCurrent(now: now)
+            inputs.awaitsSource = awaitsSource
+            inputs.lacksEntries = lacksEntries
             var lookup = Lookup(
-                queryName: queryName, type: type, client: client, tenant: domains.tenant(ofName: queryName),
-                deadlines: deadlines, now: now, unixSeconds: unixSeconds, externals: externals)
-            lookup.variant = variant
+                queryName: queryName, type: type, tenant: domains.tenant(ofName: queryName), inputs: inputs)
             lookup.locality.origin = .address(located ?? client)
             lookup.stepBudget = stepBudget
             lookup.flags = flags
-            lookup.maySign = maySign
             if let notes {
                 notes.begin()
-                (lookup.notes, lookup.caller) = (notes, notes.caller)
+                lookup.notes = notes
             }
-            // False if the registry is not loaded yet or may be out of date.
-            lookup.knowsRegistry = base.hasContent && isRegistryCurrent(now: now)
-            (lookup.awaitsSource, lookup.lacksEntries) = (awaitsSource, lacksEntries)
             let resolver = self.resolver(base, stubs: stubs, &lookup)
-            if !lookup.knowsRegistry, resolver.isInRegistryDomain(queryName), lookup.forwardedAnswer == nil,
+            if !lookup.inputs.knowsRegistry, resolver.isInRegistryDomain(queryName), lookup.forwardedAnswer == nil,
                 base.zones.hosts?.contains(queryName) != true
             {
                 return .failure(.notReady)
@@ -114,7 +116,7 @@ extension DNSView {
         _ answer: ComposedAnswer, _ location: NameLocation?, zone: Int?, _ lookup: Lookup, _ base: Base
     ) -> Reply {
         var answer = answer
-        answer.variant = lookup.variant
+        answer.variant = lookup.inputs.variant
         if answer.isNoData, lookup.maxNegativeTTL != .max { answer.uniformTTLCap = lookup.maxNegativeTTL }
         // A dynamic reverse name outside all zones depends on the view's change count, so any zone's stamp will do.
         let zone = zone ?? (location?.dynamic == nil ? nil : 0)

@@ -50,6 +50,7 @@ final class Epochs: @unchecked Sendable {
 
     @inline(__always)
     func enter(_ reader: Int) {
+        assert(reader >= 0 && reader < Self.maxReaders)
         // SAFETY: reader came from `register`, so it is below maxReaders. Sequentially consistent: the announcement
         // must be visible before the first pointer is loaded.
         unsafe slots[reader &* Self.stride].store(
@@ -58,6 +59,7 @@ final class Epochs: @unchecked Sendable {
 
     @inline(__always)
     func leave(_ reader: Int) {
+        assert(reader >= 0 && reader < Self.maxReaders)
         // SAFETY: as in `enter`.
         unsafe slots[reader &* Self.stride].store(Self.idle, ordering: .releasing)
     }

@@ -47,6 +47,7 @@ package final class FixedNames: @unchecked Sendable {
     func name(at offset: Int) -> (name: NameNode, next: Int)? {
         guard offset < usedBytes else { return nil }
         let node = unsafe NameNode(address: nodes.address &+ UInt(offset))
+        assert(offset.isMultiple(of: 16) && offset + Self.size(node.nameLength) <= usedBytes)
         return (node, offset + Self.size(node.nameLength))
     }
 

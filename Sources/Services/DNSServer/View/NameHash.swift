@@ -45,6 +45,7 @@ enum NameHash {
 
     @inline(__always)
     static func hash(_ name: UnsafeRawPointer, _ count: Int, _ seed: UInt64) -> UInt64 {
+        unsafe assert(isPadded(name, count))
         var hash = begin(count, seed)
         var offset = 0
         while offset < count {
@@ -52,6 +53,11 @@ enum NameHash {
             offset &+= 16
         }
         return end(hash)
+    }
+
+    /// Returns whether zeros follow a name up to the end of its last lane.
+    private static func isPadded(_ name: UnsafeRawPointer, _ count: Int) -> Bool {
+        (count..<(count + 15) & ~15).allSatisfy { unsafe name.load(fromByteOffset: $0, as: UInt8.self) == 0 }
     }
 
     @inline(__always)
@@ -120,6 +126,7 @@ enum NameHash {
     /// Copies exactly `count` bytes using overlapping lanes. `count` must be at least 16.
     @inline(__always)
     static func copyExactly(_ source: UnsafeRawPointer, _ count: Int, to target: UnsafeMutableRawPointer) {
+        assert(count >= 16)
         guard count <= 64 else { return unsafe target.copyMemory(from: source, byteCount: count) }
         unsafe copyLane(source, 0, to: target)
         unsafe copyLane(source, count &- 16, to: target)

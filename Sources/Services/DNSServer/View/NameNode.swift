@@ -192,6 +192,7 @@ package struct NameNode: Equatable {
     /// The same for a short node, given its own bytes.
     @inline(__always)
     private func hasName(_ name: UnsafeRawPointer, start: UnsafeRawPointer, suffix: NameNode) -> Bool {
+        assert(!suffix.isShort && suffix.nameLength < nameLength)
         let own: Int = nameLength &- suffix.nameLength
         return unsafe NameHash.sameStart(name, start, own)
             && NameHash.same(name + own, suffix.inlineBytes, suffix.nameLength)
@@ -212,6 +213,7 @@ package struct NameNode: Equatable {
     func isParent(of other: NewName) -> Bool {
         let start = 1 + Int(other.bytes[0])
         guard nameLength + start == other.length else { return false }
+        assert(other.bytes.count >= other.length + Self.slack)
         // SAFETY: the lengths match, and `other` includes its zero padding.
         return unsafe other.bytes.withUnsafeBytes { unsafe hasName($0.baseAddress.unsafelyUnwrapped + start) }
     }
@@ -223,6 +225,7 @@ package struct NameNode: Equatable {
     /// Completes a node whose header and flags have been written.
     func set(_ label: SharedLabel) {
         if !hasNext { unsafe block.store(block.load(Offset.number, as: UInt32.self), at: Offset.name) }
+        assert(label.address <= Self.addressMask)
         // The platforms are little-endian, so the word ends with the flags.
         unsafe block.store(label.address | UInt(flags) << 48, at: Offset.sharedLabel)
     }

@@ -113,6 +113,8 @@ final class NamePages: @unchecked Sendable {
         }
 
         func put(_ freed: RawBlock) {
+            unsafe assert(Int(freed.address - block.address) < unused)
+            unsafe assert((Int(freed.address - block.address) - NamePages.headerSize).isMultiple(of: Int(size)))
             unsafe block.store(used - 1, at: Offset.usedCount)
             unsafe freed.store(firstFree, at: 0)
             unsafe block.store(UInt32(freed.address - block.address), at: Offset.firstFree)

@@ -47,6 +47,7 @@ package final class NameTable: @unchecked Sendable {
 
     @inline(__always)
     private static func slot(_ array: RawBlock, _ index: UInt64) -> UnsafeMutablePointer<Atomic<UInt64>> {
+        unsafe assert(index < count(array))
         // SAFETY: indexes come from `home` and `next`, which stay within the array; zeroed words are valid atomics.
         let offset = slotsOffset &+ slotSize &* Int(truncatingIfNeeded: index)
         return unsafe array.pointer(at: offset, count: slotSize).assumingMemoryBound(to: Atomic<UInt64>.self)
@@ -122,8 +123,9 @@ package final class NameTable: @unchecked Sendable {
 
     /// Finds the existing node for a name, if any.
     func find(_ name: NewName) -> NameNode? {
+        assert(name.bytes.count >= (name.length + 15) & ~15)
         // SAFETY: `NewName` includes the zero padding.
-        unsafe name.bytes.withUnsafeBytes { bytes in
+        return unsafe name.bytes.withUnsafeBytes { bytes in
             unsafe find(bytes.baseAddress.unsafelyUnwrapped, name.length, name.hash)
         }
     }
@@ -227,6 +229,7 @@ package final class NameTable: @unchecked Sendable {
 
     /// Inserts a node into an array, which must have an empty slot left afterwards.
     static func addSlot(_ node: NameNode, _ hash: UInt64, in array: RawBlock) {
+        assert(UInt64(node.address) <= addressMask)
         unsafe addSlot((hash & ~addressMask) | UInt64(node.address), hash, array)
     }
 
