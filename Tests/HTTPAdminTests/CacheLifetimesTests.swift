@@ -11,7 +11,7 @@ struct CacheLifetimesTests {
 
     init() throws {
         fixture = try APIFixture()
-        caches = CacheLifetimes(defaultTTL: 3_600, clock: fixture.clock.registryClock, limit: 2)
+        caches = CacheLifetimes(defaultTTL: 3_600, clock: fixture.clock.registryClock, limit: 4)
         fixture.registry.addRecorder(caches)
     }
 

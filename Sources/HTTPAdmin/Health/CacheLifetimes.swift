@@ -12,7 +12,7 @@ package final class CacheLifetimes: ChangeRecorder, ServerPart {
         var defaultTTL: UInt32
         /// When the records that were served with an earlier `defaultTTL` expire.
         var formerDefaultExpiry: Int64 = 0
-        /// When the records of a changed or deleted instance expire, by `Entry.endpointHash`.
+        /// When the records of a changed or deleted instance expire, by the hashes of its endpoint and its host.
         var expiries: [Int: Int64] = [:]
         /// The latest of a namespace's expiries that did not fit. It applies to all of its instances.
         var overflowExpiries: [Namespace: Int64] = [:]
@@ -48,39 +48,47 @@ package final class CacheLifetimes: ChangeRecorder, ServerPart {
         return (max(now, expiry) - now + 999) / 1000
     }
 
+    /// Returns how much longer caches may hold a host's address from instances that have since changed or left it.
+    func formerSeconds(of host: ServiceHost, in namespace: Namespace) -> Int64 {
+        let now: Int64 = clock.unixMilliseconds()
+        return (max(now, state.withLock { $0.expiries[host.hash(in: namespace)] ?? 0 }) - now + 999) / 1000
+    }
+
     package func record(_ batch: ChangeBatch, leases: (Change) -> (previous: LeaseTerms?, current: LeaseTerms?)) {
         // No TTL outlasts a lease, so an expiry leaves nothing in caches.
         for change in batch.changes where change.contentChanged && change.kind != .expiry {
-            guard let previous = change.previous, previous.isVisibleInstance else { continue }
+            guard let previous = change.previous, previous.mayResolve else { continue }
+            let current: Entry? = change.current.flatMap { $0.mayResolve && $0.host == previous.host ? $0 : nil }
             let terms = leases(change)
             state.withLock { state in
                 let ttl: UInt32 = state.defaultTTL
                 let before = previous.longestTTLMilliseconds(lease: terms.previous?.milliseconds, default: ttl)
-                let after = change.current?.longestTTLMilliseconds(lease: terms.current?.milliseconds, default: ttl)
-                if before > after ?? 0 { remember(previous, for: before, isDeleted: after == nil, &state) }
+                let after = current?.longestTTLMilliseconds(lease: terms.current?.milliseconds, default: ttl)
+                if before > after ?? 0 { remember(previous, for: before, hasLeftDNS: current == nil, &state) }
             }
         }
     }
 
     package func expect(_ write: ExpectedWrite) {}
 
-    private func remember(_ entry: Entry, for milliseconds: Int64, isDeleted: Bool, _ state: inout State) {
+    private func remember(_ entry: Entry, for milliseconds: Int64, hasLeftDNS: Bool, _ state: inout State) {
         let now: Int64 = clock.unixMilliseconds()
         if abs(now - state.prunedAt) >= Self.pruneMilliseconds {
             state.expiries = state.expiries.filter { $0.value > now }
             state.overflowExpiries = state.overflowExpiries.filter { $0.value > now }
             state.prunedAt = now
         }
-        let expiry: Int64 = min(now, entry.health?.drain?.since ?? now) + milliseconds
-        let hash: Int = entry.endpointHash
-        // Few deleted instances return with a lower TTL, so they get only half of the room.
-        guard state.expiries[hash] != nil || state.expiries.count < (isDeleted ? limit / 2 : limit) else {
-            state.overflows += 1
-            guard !isDeleted else { return }
-            state.overflowExpiries[entry.namespace] = max(expiry, state.overflowExpiries[entry.namespace] ?? 0)
-            return
+        let expiry: Int64 = now + milliseconds
+        for hash in [entry.endpointHash, (entry.host ?? .none).hash(in: entry.namespace)] {
+            // Instances leave DNS far more often than their TTL is lowered, so they get only half of the room.
+            guard state.expiries[hash] != nil || state.expiries.count < (hasLeftDNS ? limit / 2 : limit) else {
+                state.overflows += 1
+                guard !hasLeftDNS else { continue }
+                state.overflowExpiries[entry.namespace] = max(expiry, state.overflowExpiries[entry.namespace] ?? 0)
+                continue
+            }
+            state.expiries[hash] = max(expiry, state.expiries[hash] ?? 0)
         }
-        state.expiries[hash] = max(expiry, state.expiries[hash] ?? 0)
     }
 
     package func prepare(_ change: SettingChange) throws(UserError) -> SettingChange.Step? {
@@ -99,13 +107,19 @@ package final class CacheLifetimes: ChangeRecorder, ServerPart {
         [
             .counter(
                 "regdns_health_former_ttl_overflows_total",
-                "Lowered TTLs and deletes that did not fit into the table from which drains compute their wait.",
+                "Earlier TTLs that did not fit into the table from which drains compute their wait.",
                 state.withLock { $0.overflows })
         ]
     }
 }
 
+extension ServiceHost {
+    fileprivate func hash(in namespace: Namespace) -> Int { namespace.hashValue ^ folded.hashValue }
+}
+
 extension Entry {
+    fileprivate var mayResolve: Bool { isVisibleInstance && (isAnswered || health?.allowsFailOpen == true) }
+
     /// Identifies what a cached response shows of an instance, which may return under another ID. A collision only
     /// lengthens a wait.
     fileprivate var endpointHash: Int {

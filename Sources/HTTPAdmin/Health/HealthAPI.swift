@@ -114,9 +114,11 @@ package struct HealthAPI: Sendable {
     private func cacheSeconds(after record: DrainRecord, in namespace: Namespace) -> Int64? {
         guard let caches else { return nil }
         let entries: [Entry]
+        var former: Int64 = 0
         switch record.target {
         case .instance(let id): entries = registry.entry(namespace: namespace, id: id).map { [$0] } ?? []
-        case .host:
+        case .host(let host):
+            former = caches.formerSeconds(of: host, in: namespace)
             let key: [UInt8] = record.target.key
             entries = registry.instances(namespace: namespace).filter {
                 DrainRecord.Target.host($0.host ?? .none).key == key
@@ -125,7 +127,7 @@ package struct HealthAPI: Sendable {
         return entries.map { entry in
             let lease: Int64? = registry.leaseInfo(of: entry)?.lengthMilliseconds
             return caches.seconds(of: entry, leaseMilliseconds: lease, drainedAt: record.drain.since)
-        }.max() ?? 0
+        }.reduce(former, max)
     }
 
     private func undrain(_ target: DrainRecord.Target, in namespace: Namespace) async throws(APIError) -> HTTPResponse {

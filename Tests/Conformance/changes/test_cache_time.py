@@ -54,3 +54,22 @@ class LoweredTTL(ChangeTest):
         node.reload()
         wait_for(lambda: node.records("web")[0][3] == 5, "the TTL is reloaded")
         self.expect_wait(node, "instances/a", 700)
+
+    def test_a_ttl_that_was_never_served(self):
+        node = self.server()
+        node.register("web", "10.0.0.1:80", instance_id="a", lease="never", status="STARTING")
+        node.register("web", "10.0.0.1:80", instance_id="a", lease="never", ttl_answer=2)
+        self.expect_wait(node, "instances/a", 2)
+
+    def test_a_host_that_an_instance_has_left(self):
+        node = self.server()
+        for host in ("10.0.0.1", "10.0.0.2"):
+            node.register("web", f"{host}:80", instance_id="a", lease="never", ttl_answer=300)
+        self.expect_wait(node, "hosts/10.0.0.1", 300)
+        self.expect_wait(node, "hosts/10.0.0.3", 0)
+
+    def test_a_restored_drain(self):
+        node = self.server()
+        node.register("web", "10.0.0.1:80", instance_id="a", lease="never", ttl_answer=300)
+        node.call("POST", "/api/v1/import", {"drain": {"instance": "a", "since": "2020-01-01T00:00:00Z"}})
+        self.expect_wait(node, "instances/a", 300)
