@@ -1,5 +1,7 @@
 """The address of published ports on a Docker host whose name resolves to loopback."""
 
+import subprocess
+
 from docker.fake_engine import FakeEngine
 from servers import ServerTest, enter_private_network, wait_for
 
@@ -13,6 +15,8 @@ CONTAINER = {
 
 def setUpModule():
     enter_private_network()
+    for command in ("ip link add docker0 up type bridge", "ip address add 172.17.0.1/16 dev docker0"):
+        subprocess.run(command.split(), check=True, timeout=60)
 
 
 class LoopbackHost(ServerTest):
@@ -25,7 +29,8 @@ class LoopbackHost(ServerTest):
         for flags, address in (
             ((), "127.0.1.1"),
             (("--dns", "10.77.0.5:0"), "10.77.0.5"),
-            (("--gossip", "10.77.0.6:0"), "10.77.0.6"),
+            (("--dns", "172.17.0.1:0"), "172.17.0.1"),
+            (("--dns", "172.17.0.1:0", "--gossip", "10.77.0.6:0"), "10.77.0.6"),
             (("--dns", "10.77.0.5:0", "--catalog-docker-host-address", "127.0.0.9"), "127.0.0.9"),
         ):
             node = self.server(*source, *flags)

@@ -40,6 +40,11 @@ package struct ContainerBridges {
             || name.hasPrefix("br-") && name.count == 15 && name.dropFirst(3).allSatisfy(\.isHexDigit)
     }
 
+    /// Returns whether an IP address is on a container bridge of this machine.
+    package static func contain(_ address: String) -> Bool {
+        ofThisMachine().contains { $0.contains(ServiceHost(text: address)) }
+    }
+
     static func ofThisMachine() -> [Network] {
         func number(_ address: SocketAddress?) -> UInt128? {
             address?.ipAddress.flatMap { IPAddress(text: $0)?.bits }
