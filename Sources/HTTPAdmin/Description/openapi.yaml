@@ -770,7 +770,7 @@ paths:
                       properties:
                         status: {type: string, enum: [ok, skipped, failed]}
                         reason: {type: string, description: 'Why the operation was skipped or failed, or a warning'}
-                        shared: {type: boolean, description: 'Set if the operation changes a key that skip_shared would skip'}
+                        shared: {type: boolean, description: 'Set if skip_shared applies to the key, and its value differs'}
   /api/v1/history:
     get:
       operationId: ListHistory

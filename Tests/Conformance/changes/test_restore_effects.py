@@ -49,6 +49,9 @@ class ScopedDrains(ChangeTest):
         self.assertEqual([drain(self.scoped, "z"), drain(self.scoped, "z", service="web")], [403, 200])
         output(self.target, "add", "db", "10.0.0.2:80", "--id", "z", *self.token(self.full))
         self.assertEqual(self.target.addresses("db"), ["10.0.0.2"])
+        for name in ("backup", "restore"):
+            output(self.target, name, self.file, *self.token(self.full))
+        self.assertEqual(self.target.addresses("db"), ["10.0.0.2"])
 
 
 class Notices(ChangeTest):
@@ -84,7 +87,7 @@ class Notices(ChangeTest):
         )
         self.assertIn("/other/key", result.stderr)
         self.assertEqual((result.returncode, state()), (1, ("new", [])))
-        output(node, "restore", backup, "--skip-shared-keys")
+        self.assertNotIn("regdns:", run(node, "restore", backup, "--skip-shared-keys").stderr)
         self.assertEqual(state(), ("new", ["10.0.0.1"]))
         self.assertIn("--skip-shared-keys", run(node, "restore", backup).stderr)
         self.assertEqual(state()[0], "old")

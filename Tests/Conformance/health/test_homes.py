@@ -34,6 +34,18 @@ class Homes(MachinesTest):
         home.start()
         self.expect("web", "172.17.0.2")
 
+    def test_a_home_that_is_not_a_member_is_replaced(self):
+        home, backup = self.member(1, "--etcd", "172.17.0.2:80"), self.directory() / "backup"
+        home.register("web", "172.17.0.2:80", CHECK, instance_id="a")
+        home.table("backup", backup)
+        home.stop()
+        self.nodes = []
+        other = self.member(2, "--etcd", "172.17.0.2:80")
+        self.assertIn("this node probes its own bridge", other.table("restore", backup))
+        self.expect("web", "172.17.0.2")
+        self.member(1, "--etcd", "172.17.0.2:80").table("restore", backup)
+        self.expect_runner("a", "n1")
+
     def test_a_reconnected_agent_probes_again_immediately(self):
         agent, other = self.member(1), self.member(2)
         backend = self.backend("10.77.0.2")

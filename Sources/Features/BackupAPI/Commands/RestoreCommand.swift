@@ -95,7 +95,7 @@ struct RestoreCommand: AsyncParsableCommand {
                 remedy: "the others were restored, so fix the cause and run it again")
         }
         // Not an error, because a cluster with loopback checks is restored by running the command on each node.
-        let omitted: Int = restore.count(where: \.isOmitted)
+        let omitted: Int = restore.count { $0.isOmitted && !$0.result.changesSharedKey }
         guard omitted > 0 else { return }
         let notice = UserError(
             what: "restore", why: "is incomplete, because it skipped \(omitted) of the backup's entries",
@@ -105,7 +105,7 @@ struct RestoreCommand: AsyncParsableCommand {
 
     /// Without a terminal the restore continues, because the keys may as well be those of regdns's own etcd clients.
     private func warnAboutSharedKeys(_ count: Int, _ preview: RestoreReport) throws(UserError) {
-        guard count > 0 else { return }
+        guard count > 0, !skipSharedKeys else { return }
         let notice = UserError(
             what: "restore", why: "rolls back \(count) etcd \(count == 1 ? "key" : "keys") outside --path-prefix",
             remedy: "add --skip-shared-keys if other applications use the etcd cluster")

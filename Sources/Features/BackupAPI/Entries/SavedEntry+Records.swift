@@ -9,7 +9,10 @@ extension DrainRecord {
         let (field, name) = target.exported
         var fields: [(String, JSONValue)] = [(field, .string(drain.host ?? name)), ("reason", .string(drain.reason))]
         if drain.since > 0 { fields.append(("since", .string(CivilTime(unixMilliseconds: drain.since).rfc3339))) }
-        if let name = owner ?? service, !name.isEmpty { fields.append(("service", .string(name))) }
+        if let name = service ?? owner, !name.isEmpty {
+            fields.append(("service", .string(name)))
+            if service != nil { fields.append(("scoped", .bool(true))) }
+        }
         return .object(fields)
     }
 
@@ -28,11 +31,15 @@ extension DrainRecord {
             since = time
         }
         self.init(target, reason: reason, since: since)
-        guard let value = json.member("service") else { return }
-        guard field == "instance", let service = value.stringValue, !service.isEmpty else {
+        guard let isScoped = (json.member("scoped") ?? .bool(false)).boolValue else {
+            throw .expected("true or false in \"drain\".\"scoped\"")
+        }
+        guard isScoped || json.member("service") != nil else { return }
+        guard field == "instance", let service = json.member("service")?.stringValue, !service.isEmpty else {
             throw .expected("the service of the drained instance in \"drain\".\"service\"")
         }
         owner = service
+        if isScoped { self.service = service }
     }
 }
 

@@ -218,6 +218,7 @@ struct SavedEntry: Sendable {
         plain.checkHome = nil
         if case .drain(var record) = kind {
             record.owner = nil
+            record.service = nil
             plain.kind = .drain(record)
         }
         plain.replaceLease(with: lease.expires ? .serverDefault : .never)

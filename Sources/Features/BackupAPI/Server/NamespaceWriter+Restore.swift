@@ -364,7 +364,9 @@ extension NamespaceWriter {
         -> RestoreResult
     {
         let isShared: Bool = location.registry !== registry
-        if isShared, skipsSharedKeys { return RestoreResult(.skipped, reason: changes ? Self.sharedReason : nil) }
+        if isShared, skipsSharedKeys {
+            return RestoreResult(.skipped, reason: changes ? Self.sharedReason : nil, changesSharedKey: changes)
+        }
         let result: RestoreResult = try await commit(to: location.writer) { () throws(APIError) in decide() }
         guard isShared, changes, result.status == .ok else { return result }
         return RestoreResult(.ok, reason: Self.sharedReason, changesSharedKey: true)

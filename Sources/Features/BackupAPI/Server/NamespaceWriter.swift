@@ -95,7 +95,12 @@ struct NamespaceWriter: Sendable {
         do throws(RegistryError) {
             var admitted = try health.admit(checks, for: registration, in: tenant, isLocalClient: isLocalClient)
             // Unlike a registration, a file does not show that this node can reach the instance, so the home stays.
-            if let stored, stored.localRegistrant == nil, admitted.instance?.health?.node.isEmpty == true {
+            // A bridge check returns to the home that the file names, because no other node can run it.
+            if let home, isThisNode(home), admitted.instance?.health?.node.isEmpty == true,
+                health.probesContainerBridge(checks, of: admitted)
+            {
+                admitted = admitted.withHealth(InstanceHealth(checks: checks, node: health.membership.localNode))
+            } else if let stored, stored.localRegistrant == nil, admitted.instance?.health?.node.isEmpty == true {
                 admitted = admitted.withHealth(stored)
             } else if let home, !isThisNode(home), admitted.instance?.health?.node.isEmpty == true {
                 return place(checks, of: admitted, at: home)
@@ -110,19 +115,25 @@ struct NamespaceWriter: Sendable {
         }
     }
 
-    /// Returns movable checks to their home. This node replaces a home that is not a member, unless it would then probe
-    /// a container of its own in place of the instance.
+    /// Returns movable checks to their home. This node replaces one that it has never seen, which may be the same
+    /// machine under an earlier name.
     private func place(_ checks: [HealthCheck], of admitted: Registration, at home: String) -> RestoredInstance {
         let atHome: Registration = admitted.withHealth(InstanceHealth(checks: checks, node: home))
         let isOnBridge: Bool = health.probesContainerBridge(checks, of: admitted)
-        let problem: String = "its address is on a container bridge, and was registered at node \(home.prefix(256))"
-        switch health.membership.state(of: home) {
-        case .alive: return .write(atHome)
-        case .formerSelf:
-            return .write(admitted, warning: isOnBridge ? "\(problem); this node probes its own bridge instead" : nil)
-        case .absent where !isOnBridge, .left where !isOnBridge: return .write(admitted)
-        case .absent, .left, .failed, .unknown:
-            return .write(atHome, warning: isOnBridge ? "\(problem); it is critical until that node probes it" : nil)
+        func warning(_ effect: String) -> String? {
+            guard isOnBridge else { return nil }
+            return "it was on a container bridge of node \(home.prefix(256)), and \(effect)"
+        }
+        switch health.membership.view.nodes[home] {
+        case .alive?: return .write(atHome)
+        case .left? where isOnBridge, .failed?:
+            return .write(
+                atHome,
+                warning: warning("is critical until that node probes it; start it, or register the instance again"))
+        default:
+            return .write(
+                admitted,
+                warning: warning("this node probes its own bridge; if that is another machine, restore it there"))
         }
     }
 
@@ -136,7 +147,8 @@ struct NamespaceWriter: Sendable {
         do throws(RegistryError) {
             let since = record.drain.since > 0 ? record.drain.since : nil
             try await health.storeDrain(
-                record.target, reason: record.drain.reason, since: since, owner: record.owner, in: tenant)
+                record.target, reason: record.drain.reason, since: since, owner: record.owner, service: record.service,
+                in: tenant)
         } catch {
             throw APIError(error, failing: Self.failure.message)
         }

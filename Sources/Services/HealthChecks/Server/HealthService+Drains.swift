@@ -23,9 +23,11 @@ extension HealthService {
     /// - Parameters:
     ///   - since: When the drain began, in Unix milliseconds. Nil means that of the existing drain, or now.
     ///   - owner: The instance's service, in case it is not registered.
+    ///   - service: See `DrainRecord.service`.
     @discardableResult
     package func storeDrain(
-        _ target: DrainRecord.Target, reason: String, since: Int64?, owner: String? = nil, in namespace: Namespace
+        _ target: DrainRecord.Target, reason: String, since: Int64?, owner: String? = nil, service: String? = nil,
+        in namespace: Namespace
     ) async throws(RegistryError) -> DrainRecord {
         guard reason.utf8.count <= Drain.maxReasonBytes else {
             throw .invalid(
@@ -43,7 +45,9 @@ extension HealthService {
         let since = since ?? previous?.drain.since ?? clock.unixMilliseconds()
         var record = DrainRecord(target, reason: reason, since: since)
         if case .instance(let id) = target {
-            record.owner = registry.entry(namespace: namespace, id: id)?.indexedService ?? owner ?? previous?.owner
+            record.service = service
+            record.owner =
+                service ?? registry.entry(namespace: namespace, id: id)?.indexedService ?? owner ?? previous?.owner
         }
         try await writer.apply([
             .put(namespace: records, key: target.key, value: .bytes(record.value), lease: .permanent)
