@@ -67,7 +67,9 @@ class CommandTest(ServerTest):
         self.assert_reports(server, ("get", "web/web-1", "--tag", "v2"), 1, "has no matching instances")
         self.assert_reports(server, ("get", "web/web-11"), 1, "is not registered; did you mean 'web/web-1'?")
         self.assert_reports(server, ("get", "web-2"), 1, "did you mean 'web/web-2'?")
-        self.assertEqual(self.document(server, "delete", "team/db/pod/1"), {"deleted": ["pod/1"]})
+        status, output, errors = run("delete", "team/db/pod/1", "--output", "json", "--server", server.http)
+        self.assertEqual((status, json.loads(output)), (0, {"deleted": ["pod/1"]}))
+        self.assertRegex(errors, rf"\ATo undo: regdns undo [0-9a-f]+ --server {server.http}\n\Z")
 
     def test_registration_warns_about_a_listen_address(self):
         server = self.server()
