@@ -91,6 +91,22 @@ struct HistoryTests {
         #expect(page.entries.first?.id == id && page.gaps.contains { $0.reason.contains("faster") })
     }
 
+    @Test("The database and its write-ahead log together stay within the size")
+    func diskSpace() async throws {
+        let folder = try TemporaryFolder()
+        let size = 16 << 20
+        let fixture = try HistoryFixture(directory: folder.path, maxBytes: size)
+        var peak = 0
+        for round in 0..<300 {
+            try fixture.request((0..<40).map { fixture.put("web", "w\($0)", text: "\(round)" + Self.filler) })
+            try await fixture.flush()
+            let files = try ["", "-wal"].map { try #require(FileStatus("\(folder.path)/history.db\($0)")) }
+            peak = max(peak, files[0].size + files[1].size)
+        }
+        #expect(try #require(fixture.history.store).counters.evicted > 0)
+        #expect(peak <= size)
+    }
+
     @Test("A large entry lists its first changes, and is undone whole or not at all")
     func largeEntry() async throws {
         let folder = try TemporaryFolder()

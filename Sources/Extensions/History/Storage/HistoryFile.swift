@@ -50,11 +50,12 @@ final class HistoryFile {
 
     /// Opens or creates the database, and locks it.
     init(path: String?, maxBytes: Int, cacheBytes: Int, process: HistoryRun) throws(SQLiteError) {
-        let logPages: Int = path == nil ? 0 : min(1_000, maxBytes / 8 / Self.pageBytes)
+        let logPages: Int = path == nil ? 0 : min(1_000, maxBytes / 16 / Self.pageBytes)
         database = try SQLiteDatabase(path: path ?? ":memory:", creating: true, isShared: false)
         self.path = path
         self.process = process
-        self.maxBytes = maxBytes - logPages * Self.pageBytes
+        // The log also holds the whole transaction that takes it past `logPages`.
+        self.maxBytes = maxBytes - 2 * logPages * Self.pageBytes
         origin = Int64(bitPattern: process.origin)
         status = path.flatMap { FileStatus($0) }
         try database.execute("PRAGMA busy_timeout = 0; PRAGMA locking_mode = EXCLUSIVE")
