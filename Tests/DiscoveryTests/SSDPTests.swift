@@ -163,6 +163,23 @@ struct SSDPTests {
         #expect(Self.lines(devices).isEmpty)
     }
 
+    @Test(
+        "A delayed search response does not undo a byebye, but an announcement or a later response does",
+        arguments: [(true, 2_000, false), (false, 1, true), (true, 3_000, true)])
+    func lateResponse(isResponse: Bool, delay: Int64, returns: Bool) {
+        let response = "HTTP/1.1 200 OK\r\nST: u\r\nUSN: uuid:a::u\r\nLOCATION: http://h:1/\r\n\r\n"
+        let alive = Self.notice("a", "u", "http://h:1/")
+        for before in [[alive], []] {
+            var devices = Self.devices()
+            for text in before + [Self.notice("a", "u", "", kind: "byebye")] {
+                _ = devices.take(Array(text.utf8), at: 0, now: 0)
+            }
+            _ = devices.expire(now: delay)
+            _ = devices.take(Array((isResponse ? response : alive).utf8), at: 0, now: delay)
+            #expect(Self.lines(devices) == (returns ? ["a:T-u T-u h:1"] : []))
+        }
+    }
+
     @Test("A byebye from before a reboot is ignored")
     func bootIDs() {
         var devices = Self.devices()

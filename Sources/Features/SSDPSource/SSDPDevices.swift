@@ -10,8 +10,9 @@ struct SSDPDevices: Sendable {
         static let metricPrefix: String = "regdns_ssdp_"
         private static let events: MetricDescriptor = .counter(
             "events",
-            "Ignored SSDP datagrams: malformed (unusable), for another URN (unlisted) or over the device limit "
-                + "(left_out). Also announcements that expired.", by: "kind")
+            "Ignored SSDP datagrams: malformed (unusable), for another URN (unlisted), over the device limit "
+                + "(left_out) or a search response just after a byebye (late). Also announcements that expired.",
+            by: "kind")
 
         /// Datagrams that are not SSDP or lack required headers.
         @Metric(events["unusable"]) var unusable = 0
@@ -19,6 +20,8 @@ struct SSDPDevices: Sendable {
         @Metric(events["unlisted"]) var unlisted = 0
         /// Announcements dropped because the table was full.
         @Metric(events["left_out"]) var dropped = 0
+        /// Search responses from a device that had just left.
+        @Metric(events["late"]) var late = 0
         /// Announcements that expired without a `byebye`.
         @Metric(events["expired"]) var expired = 0
     }
@@ -36,12 +39,18 @@ struct SSDPDevices: Sendable {
         var bootID: Int64?
     }
 
+    /// How long search responses are ignored after a `byebye`, in milliseconds. Devices delay their responses, and
+    /// GSSDP still sends the pending ones after it has left.
+    private static let departureTime: Int64 = Int64(SSDPPort.discoveryTime + 1) * 1000
+
     let maxCount: Int
     private(set) var names = SSDPNames()
     private var versions = SSDPVersionIndex()
     private(set) var counters = Counters()
     /// The announcements of each service, by the index of the `SSDPPort` that received them.
     private var announcementsByService: [ServiceKey: [Int: PortAnnouncement]] = [:]
+    /// When each service last sent a `byebye`, for `departureTime`. It has at most `maxCount` elements.
+    private var departures: [ServiceKey: Int64] = [:]
     /// Ports that cannot receive at the moment. Their announcements do not expire.
     private var closed: Set<Int> = []
     /// A lower bound on the next expiry time.
@@ -97,7 +106,10 @@ struct SSDPDevices: Sendable {
         let key = ServiceKey(device: message.device, urn: message.urn)
         let known = announcementsByService[key]?[port]
         switch message.kind {
-        case .alive:
+        case .response where known == nil && departures[key].map { now - $0 < Self.departureTime } == true:
+            counters.late += 1
+            return false
+        case .alive, .response:
             guard announcementsByService[key] != nil || announcementsByService.count < maxCount else {
                 counters.dropped += 1
                 return false
@@ -113,6 +125,7 @@ struct SSDPDevices: Sendable {
         case .byebye:
             // Ignore a delayed `byebye` from before the device rebooted.
             if let messageBoot = message.bootID, let present = known?.bootID, messageBoot < present { return false }
+            if departures.count < maxCount { departures[key] = now }
             guard known != nil else { return false }
             remove(key, at: port)
             return true
@@ -121,6 +134,7 @@ struct SSDPDevices: Sendable {
 
     /// Removes announcements whose `max-age` has passed.
     mutating func expire(now: Int64) -> Bool {
+        departures = departures.filter { now - $0.value < Self.departureTime }
         guard now >= nextExpiry else { return false }
         nextExpiry = .max
         var hasChanged = false

@@ -1,8 +1,10 @@
 /// A parsed SSDP datagram (UPnP Device Architecture 2.0, section 1).
 struct SSDPMessage: Hashable, Sendable {
     enum Kind: Hashable, Sendable {
-        /// An `ssdp:alive` announcement or a search response.
+        /// An `ssdp:alive` announcement.
         case alive
+        /// A response to a search.
+        case response
         /// The device stays available, and its next announcements use this boot ID.
         case update(nextBootID: Int64?)
         /// The device is leaving.
@@ -55,7 +57,7 @@ struct SSDPMessage: Hashable, Sendable {
         default: throw .unusable
         }
         let fields = Self.fields(lines)
-        kind = isNotify ? try Self.kind(fields) : .alive
+        kind = isNotify ? try Self.kind(fields) : .response
         urn = fields[isNotify ? "nt" : "st"] ?? ""
         let parts = (fields["usn"] ?? "").utf8.split(
             separator: UInt8(ascii: ":"), maxSplits: 2, omittingEmptySubsequences: false)

@@ -45,6 +45,7 @@ struct SSDPPart: FuzzPart {
         if let id = message.bootID { lines.append("BOOTID.UPNP.ORG:\(id)") }
         switch message.kind {
         case .alive: lines.append("NTS:ssdp:alive")
+        case .response: (lines[0], lines[1]) = ("HTTP/1.1 200 OK", "ST:\(message.urn)")
         case .byebye: lines.append("NTS:ssdp:byebye")
         case .update(let next): lines += ["NTS:ssdp:update"] + (next.map { ["NEXTBOOTID.UPNP.ORG:\($0)"] } ?? [])
         }
