@@ -622,7 +622,7 @@ enum CompilerSettings {
     static let developmentC: [CSetting]? = isDevelopment ? [.unsafeFlags(["-O2"])] : nil
     static let developmentPaths = [
         "Support/Basics", "DNSWire", "RegistryStore", "Services/DNSServer", "Extensions/SignedResponses",
-        "Features/DNSForwarder", "Features/DNSHosts", "Features/DNSTransfer",
+        "Features/DNSForwarder", "Features/DNSHosts",
     ]
 
     static func forModule(at path: String) -> [SwiftSetting] {
