@@ -39,15 +39,16 @@ def request(address, method, path, body=None, headers=None):
 
 def routes(address):
     """Returns a port's routes. Every path in the sources is tried, and the router's `Allow` header has its methods."""
-    files = (file for folder in ("Features", "HTTPAdmin") for file in (SOURCES / folder).rglob("*.swift"))
+    folders = ("Features", "Extensions", "HTTPAdmin", "Services/APISupport")
+    files = (file for folder in folders for file in (SOURCES / folder).rglob("*.swift"))
     texts = {text for file in files for text in re.findall(r'"([\w.{}-]*/[\w./{}-]*)"', file.read_text())}
     paths = {re.sub(r"\{.*?\}", "a", text).strip("/") for text in texts}
-    paths |= {"preserve", "sync", "verify", "events", "join", "leave"}
+    paths |= {"preserve", "sync", "verify", "events", "join", "leave", "api/v1/revocations/restore"}
     found = set()
     for path in {prefix + path for prefix in ("/", "/eureka/", "/v3/", "/api/v1/cluster/") for path in paths} | {
         "/v2/keys/a"
     }:
-        response = request(address, "PATCH", path)
+        response = request(address, "TRACE", path)
         if response.status == 405:
             found |= {(method, path) for method in re.findall("[A-Z]+", response.getheader("Allow", "POST"))}
     return sorted(route for route in found if route[0] not in ("HEAD", "OPTIONS"))
