@@ -41,7 +41,7 @@ package final class EtcdStore: Sendable {
             registry: registry, keys: keys, connection: connection, keepAlives: keepAlives, clock: clock,
             deadline: configuration.writeDeadline)
         contact = ClusterContact(
-            recovery: recovery, hold: hold ?? StoreOutage.StartupHold(clock: clock), prefix: configuration.prefix,
+            recovery: recovery, hold: hold ?? StoreOutage.StartupHold(clock: clock), configuration: configuration,
             counters: counters, logger: logger)
         probe = WriteProbe(
             monitor: StoreWriteMonitor(clock: clock), connection: connection, deadline: configuration.writeDeadline)

@@ -75,13 +75,13 @@ package struct EtcdStoreFeature: Feature {
                     ranges.flatMap { $0.without(KeyRange(prefix: mapping.storePrefix)) }
                 }
             } else {
-                // The fence of a recovery is there too. A mirror that lacks some leases must not write it.
                 configuration.tenants = EtcdStoreConfiguration.tenants(below: registry.layout.prefixBytes)
             }
             configuration.maxKeys = context.memory.scaled(maxMirroredKeys, like: .etcdKeyspace)
             configuration.maxBytes = context.memory.bytes(for: .etcdKeyspace)
             configuration.client.maxMessageBytes = maxPageBytes(configuration, context.memory)
             configuration.proxiesCalls = false
+            configuration.recoversLeases = false
             var limits = RegistryLimits()
             limits.maxEntries = configuration.maxKeys
             limits.maxMemoryBytes = configuration.maxBytes

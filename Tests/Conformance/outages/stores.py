@@ -27,8 +27,8 @@ def output(*command, **options):
 
 @contextmanager
 def dropping(*hosts):
-    """Drops the packets to these addresses of the store."""
-    rule = f"ip daddr {{ {', '.join(hosts)} }} drop"
+    """Drops the packets to and from these addresses of the store."""
+    rule = "; ".join(f"ip {side} {{ {', '.join(hosts)} }} drop" for side in ("daddr", "saddr"))
     output(
         "nft",
         "-f",

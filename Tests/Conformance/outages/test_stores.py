@@ -128,6 +128,35 @@ class EtcdTest(OutageCases, stores.Etcd):
         self.assertEqual(node.addresses("raw"), [])
         self.assertEqual(node.call("GET", f"/v1/session/info/{session}"), [])
 
+    def test_a_node_that_mirrors_all_keys_and_was_cut_off_alone_brings_nothing_back(self):
+        first, second = self.nodes
+        stores.put_v2(first, "/outside", value="1", ttl=3)
+        self.register("deleted", "10.0.0.1")
+        self.expect("deleted", "10.0.0.1")
+        wait_for(lambda: first.request("GET", "/v2/keys/outside")[0] == 404, "that mirror has polled etcd for a while")
+        with dropping(HOSTS[0]):
+            second.call("DELETE", "/api/v1/instances/deleted")
+            self.wait_for_leases()
+        self.wait_until_writable(first)
+        wait_for(lambda: first.request("PUT", "/v2/keys/outside?value=2")[0] == 200, "that mirror has synced", 60)
+        self.assertNotIn("deleted", self.etcdctl("get", "--prefix", "--keys-only", "/skydns/local/"))
+
+    def test_a_deleted_instance_whose_lease_had_time_left_is_not_restored(self):
+        first, second = self.nodes
+        first.register("deleted", "10.0.0.1:80", instance_id="deleted", ttl=300)
+        self.register("kept", "10.0.0.2")
+        self.expect("kept", "10.0.0.2")
+        self.wait_for_mark()
+        with dropping(HOSTS[0]):
+            second.call("DELETE", "/api/v1/instances/deleted")
+            found = json.loads(self.etcdctl("lease", "list", "--write-out=json"))["leases"]
+            for lease in (lease["id"] for lease in found if lease["id"] % 2**32 == 300):
+                self.etcdctl("lease", "revoke", f"{lease:x}")
+            second.kill()
+            self.wait_until_expired("kept")
+        self.wait_until_writable(first)
+        self.assertEqual([first.addresses(name) for name in ("deleted", "kept")], [[], ["10.0.0.2"]])
+
     def test_ttl_checks_expire_on_every_node_while_the_cluster_is_full(self):
         node = self.nodes[0]
         check = {"TTL": f"{LEASE}s", "Status": "passing"}

@@ -95,7 +95,7 @@ final class LeaseLengthFetcher: Sendable {
         while let recheck = rechecks.withLock({ $0.take(dueAt: clock.monotonicMilliseconds()) }) {
             let lease: LeaseID = recheck.lease
             guard registry.hasLease(lease) else { continue }
-            let known: Int64 = registry.lease(lease).map { $0.renewedAt + $0.lengthMilliseconds } ?? 0
+            let known: Int64 = registry.knownDeadline(of: lease)
             guard known - clock.unixMilliseconds() <= Self.leadMilliseconds else {
                 schedule(lease, remaining: known - clock.unixMilliseconds())
                 continue
@@ -129,6 +129,9 @@ final class LeaseLengthFetcher: Sendable {
 }
 
 extension Registry {
+    /// Returns the deadline that the cluster last reported for a lease in Unix milliseconds, or 0 if there is none.
+    func knownDeadline(of id: LeaseID) -> Int64 { lease(id).map { $0.renewedAt + $0.lengthMilliseconds } ?? 0 }
+
     /// Records a lease's remaining and granted seconds as reported by the cluster. Values that overflow are ignored.
     func setMirroredLease(_ lease: LeaseID, seconds: Int64, of granted: Int64) {
         let (left, overflow) = seconds.multipliedReportingOverflow(by: 1000)

@@ -29,19 +29,23 @@ final class ClusterContact: Sendable {
     private let counters: StoreCounters
     private let logger: Logger
     private let mark: LeaseID
+    /// If false, there is no mark and no parting copy, so nothing is recovered.
+    private let recoversLeases: Bool
     private let state = Mutex(State())
     private var connection: ClusterConnection { recovery.connection }
     private var partingCopy: PartingCopy { PartingCopy(recovery: recovery, mark: mark) }
     private var now: Int64 { recovery.clock.monotonicMilliseconds() }
 
     init(
-        recovery: LeaseRecovery, hold: StoreOutage.StartupHold, prefix: [UInt8], counters: StoreCounters, logger: Logger
+        recovery: LeaseRecovery, hold: StoreOutage.StartupHold, configuration: EtcdStoreConfiguration,
+        counters: StoreCounters, logger: Logger
     ) {
         self.recovery = recovery
         self.hold = hold
         self.counters = counters
         self.logger = logger
-        mark = LeaseID(Int64(FNV1a(Array("regdns contact ".utf8) + prefix).value >> 1) | 1)
+        recoversLeases = configuration.recoversLeases
+        mark = LeaseID(Int64(FNV1a(Array("regdns contact ".utf8) + configuration.prefix).value >> 1) | 1)
     }
 
     /// Whether the cluster may have ended leases that `resume` has yet to restore.
@@ -55,7 +59,7 @@ final class ClusterContact: Sendable {
         throw .unavailable(reason: "this node has lost contact with the etcd cluster", retryAfterSeconds: 1)
     }
 
-    func noteLeases() { state.withLock { $0.hasLeases = true } }
+    func noteLeases() { state.withLock { $0.hasLeases = recoversLeases } }
 
     func noteList() {
         state.withLock { state in
@@ -74,7 +78,7 @@ final class ClusterContact: Sendable {
                 // An error that means "no such lease" is a response too.
                 connection.contactTime.noteResponse()
                 let copyRevision: Int64? = partingCopy.mirroredRevision
-                guard state.withLock({ $0.hasListed && !$0.isStopping }) else { continue }
+                guard recoversLeases, state.withLock({ $0.hasListed && !$0.isStopping }) else { continue }
                 try await renewMark(idle: idle)
                 if let copyRevision { try await partingCopy.discard(revision: copyRevision) }
             } catch {

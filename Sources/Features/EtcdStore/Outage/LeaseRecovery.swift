@@ -53,7 +53,7 @@ struct LeaseRecovery: Sendable {
         for batch in batches(of: heartbeatLeases()) {
             for (lease, seconds) in try await renew(batch) {
                 if seconds <= 0 {
-                    if lease.encodedSeconds ?? 0 <= maxRestoredSeconds { leases.ended.append(lease) }
+                    if mayHaveExpired(lease) { leases.ended.append(lease) }
                 } else if seconds < (idle - StoreOutage.slackMilliseconds) / 1_000 {
                     return Leases()
                 } else {
@@ -62,6 +62,12 @@ struct LeaseRecovery: Sendable {
             }
         }
         return leases
+    }
+
+    /// A lease that ended before its last known deadline was revoked, because its instance was deleted or replaced.
+    private func mayHaveExpired(_ ended: LeaseID) -> Bool {
+        ended.encodedSeconds ?? 0 <= maxRestoredSeconds
+            && registry.knownDeadline(of: ended) <= clock.unixMilliseconds() + deadline.milliseconds
     }
 
     /// Writes the mirrored keys of each ended lease again, with a new lease. Returns the number of leases.
