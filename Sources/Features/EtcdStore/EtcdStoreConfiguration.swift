@@ -34,7 +34,8 @@ package struct EtcdStoreConfiguration: Sendable {
     package var skippedRanges: [KeyRange] = []
     /// Whether `proxyRoutes` are used.
     package var proxiesCalls = true
-    /// Whether to restore leases after an outage. Only a mirror that every node runs can tell that none was serving.
+    /// Whether to restore leases after an outage. Turn it off for a mirror that only some nodes run, which cannot
+    /// tell an outage from the loss of its own link.
     package var recoversLeases = true
     /// The maximum number of keys to mirror. `maxBytes` limits the size of their keys and values. A cluster that
     /// exceeds either limit is not mirrored.

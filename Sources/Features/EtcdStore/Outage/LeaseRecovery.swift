@@ -64,7 +64,8 @@ struct LeaseRecovery: Sendable {
         return leases
     }
 
-    /// A lease that ended before its last known deadline was revoked, because its instance was deleted or replaced.
+    /// Returns whether an ended lease is short enough to restore and was due to expire by now, plus one call's timeout.
+    /// One that ended earlier was revoked, because its instance was deleted or replaced.
     private func mayHaveExpired(_ ended: LeaseID) -> Bool {
         ended.encodedSeconds ?? 0 <= maxRestoredSeconds
             && registry.knownDeadline(of: ended) <= clock.unixMilliseconds() + deadline.milliseconds

@@ -75,6 +75,7 @@ struct PartingCopy: Sendable {
         let mirror = ClusterMirror(registry: copy.registry, keys: recovery.keys)
         for lease in mirror.replace(try await leasedValues(revision), revision: revision, restarts: true).newLeases {
             guard let seconds = lease.encodedSeconds, seconds <= Self.maxRecognizedSeconds else { continue }
+            // The deadline is unknown. With no time left, an ended lease counts as expired instead of revoked.
             copy.registry.setMirroredLease(lease, seconds: 0, of: seconds)
         }
         return copy
