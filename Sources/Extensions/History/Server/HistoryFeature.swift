@@ -9,7 +9,7 @@ package import Settings
 package struct HistoryFeature: Feature {
     static let size = Setting(
         "history-size", "SIZE", .historySize, default: "256MiB", canBeOff: true,
-        help: "Disk space for the history of changes, or off. Without --data-dir, it uses at most 8MiB of memory.")
+        help: "Disk space for the history of changes, or off. Without --data-dir, up to 8MiB are kept in memory.")
     package static let settings: [SettingHeading: [SettingSpec]] = [.storage: [size.spec]]
     package static let subcommands: Subcommands = [.data: [HistoryCommand.self]]
 
