@@ -147,11 +147,15 @@ class EtcdTest(OutageCases, stores.Etcd):
         self.register("kept", "10.0.0.2")
         self.expect("kept", "10.0.0.2")
         self.wait_for_mark()
+
+        def has_its_lease():
+            leases = json.loads(self.etcdctl("lease", "list", "--write-out=json"))["leases"]
+            return any(lease["id"] % 2**32 == 300 for lease in leases)
+
+        self.assertTrue(has_its_lease())
         with dropping(HOSTS[0]):
             second.call("DELETE", "/api/v1/instances/deleted")
-            found = json.loads(self.etcdctl("lease", "list", "--write-out=json"))["leases"]
-            for lease in (lease["id"] for lease in found if lease["id"] % 2**32 == 300):
-                self.etcdctl("lease", "revoke", f"{lease:x}")
+            wait_for(lambda: not has_its_lease(), "the second node has revoked the lease", 10)
             second.kill()
             self.wait_until_expired("kept")
         self.wait_until_writable(first)
