@@ -68,7 +68,7 @@ package enum ClusterBug: String, CaseIterable, Sendable {
     case amendmentAsPut
     /// A node that cannot connect to a backend requests no confirmation from another node.
     case failuresUnconfirmed
-    /// A node that has restarted is not used as a witness, so the full grace period passes.
+    /// A node that has restarted counts neither as a witness nor as a successor, so the full grace period passes.
     case restartedNodeUnasked
     /// The health that a node wrote while it was cut off is merged like any other write.
     case returningNodeTrusted

@@ -76,7 +76,10 @@ extension ClusterWorld {
             node.setClock(now)
             var list = process.isReady && !node.isLeaving ? memberList(of: node, process) : nil
             if bug == .failuresUnconfirmed { list?.witnesses = [] }
-            if bug == .restartedNodeUnasked { list?.witnesses.removeAll { process.missedAt[$0] != nil } }
+            if bug == .restartedNodeUnasked {
+                list?.witnesses.removeAll { process.missedAt[$0] != nil }
+                list?.successors.removeAll { process.missedAt[$0] != nil }
+            }
             process.membership.update(list, now: node.moment)
             if bug == .returningNodeTrusted { process.registry.setSeniority(NodeSeniority()) }
             process.probes.probe(at: now) { outcome(ofProbing: $0, from: node) }
