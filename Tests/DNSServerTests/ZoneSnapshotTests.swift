@@ -40,6 +40,21 @@ import Testing
         #expect(snapshots[0].recordCount == 2 * count + 4 * 100 + 2)
     }
 
+    @Test func equalRecordsFromDifferentSourcesAreTheSameContent() throws {
+        let snapshots = try [("10.0.0.1", "10.0.0.2"), ("10.0.0.2", "10.0.0.1")].map { inFile, inRegistry in
+            let server = try ViewHarness()
+            server.view.setZones([try server.makeZone("corp.test", ["www A \(inFile)"])])
+            // The apex has the addresses of all keys.
+            for (key, host) in ["www": inRegistry, "a": "10.0.0.1", "b": "10.0.0.2"] {
+                try server.put("/skydns/test/corp/" + key, #"{"host":"\#(host)"}"#)
+            }
+            return try server.makeSnapshotter().snapshot(of: "corp.test")
+        }
+        #expect(snapshots[0].texts(at: "www.corp.test").count { $0.hasPrefix("A ") } == 2)
+        #expect(Set(snapshots[0].records) == Set(snapshots[1].records))
+        #expect(snapshots[0].hasSameContent(as: snapshots[1]))
+    }
+
     @Test func aChangeReplacesFewChunks() throws {
         let server = try ViewHarness()
         try server.apply((0..<800).map { server.instanceIntent("s\($0 / 4)", $0) })

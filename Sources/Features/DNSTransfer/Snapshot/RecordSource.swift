@@ -199,7 +199,16 @@ struct RecordSource {
             size += Self.recordOverhead + rdata.count
             set.rdata.append(rdata)
         }
-        if let index { result.rrsets[index] = set } else if !set.rdata.isEmpty { result.rrsets.append(set) }
+        guard let index else {
+            if !set.rdata.isEmpty { result.rrsets.append(set) }
+            return
+        }
+        // The digest depends on the order, which must not show where each record came from.
+        if set.rdata.count > result.rrsets[index].rdata.count {
+            set.rdata = set.rdata.map { (key: Self.canonical($0, type), rdata: $0) }
+                .sorted { $0.key.lexicographicallyPrecedes($1.key) }.map(\.rdata)
+        }
+        result.rrsets[index] = set
     }
 
     /// In a response, only its lease limits a record that has no TTL of its own. A transfer uses the default TTL.
