@@ -65,7 +65,9 @@ struct ReplicatorTests {
             if isCut { for other in 1...2 { net.hide(other) } }
             try net.run(milliseconds: ReplicatorCluster.step)
             #expect(net[0].replicator.currentUntil == nil && net[0].replicator.counters.stalls == 1)
+            #expect((9_000...9_200).contains(try #require(net[0].replicator.unsyncedPause)))
             let elapsed = try net.run(atMost: 10_000) { net[0].replicator.currentUntil != nil }
+            #expect(net[0].replicator.unsyncedPause == 0)
             #expect(net.shows("a", at: 0) == isCut)
             #expect(isCut ? (2_900...3_100).contains(try #require(elapsed)) : try #require(elapsed) <= 500)
         }

@@ -194,6 +194,15 @@ struct ClusterRegressionTests {
         split@54101+18498:0,1,9;leave@56262+3071:1,0,0;pause@58564+10255:3,1,0;rename@59332+2:1,0,0;\
         leave@62151+3071:0,0,0;rename@65221+2:0,0,0;leave@68040+3071:3,0,0;rename@71110+2:3,0,0;leave@73929+3071:4,0,0
         """,
+        "no peer responds after a short stall": """
+        seed=221291531349243 nodes=7 tick=100 latency=40000 jitter=50 warmup=6000 chaos=50000 tombstones=86400 \
+        page=16 queue=8388608 rate=65536 renewing=5 putting=1 permanent=2 granted=2 contested=0 lease=9000 \
+        actions=150 writers=7 preservation=0 preservedmax=20000 checked=0 seeds=64 metadata=0 origins=4096 sourced=4 \
+        timing=fast serf=false sealed=false disk=true varied=false consul=false faults=babble@0+116000:0,0,5;\
+        pause@15302+17414:5,6,0;oldDisk@18267+19134:6,0,0;late@22343+27513:4,6,1916;pause@24955+694:3,5,0;\
+        late@29147+2574:3,4,1897;ring@34728+5708:3,2,0;readdress@37400+2:6,0,0;pause@53476+240:0,1,0;\
+        ring@54550+930:0,2,0
+        """,
         "all disks are a month old": "seed=3 writers=7 faults=outage@64000+3000:0,0,0",
         "one old disk among current ones": "seed=4 writers=7 faults=oldDisk@40000+25000:0,0,0",
         "empty nodes join a node with an old disk": """

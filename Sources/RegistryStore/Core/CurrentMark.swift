@@ -1,15 +1,21 @@
 import Synchronization
 
-/// The last monotonic time at which a cluster node was running and receiving its peers' changes. It is set
-/// without the store's lock, so that a long merge does not look like a pause.
+/// What a cluster node knows about its own pauses. It is set without the store's lock, so that a long merge does not
+/// look like one.
 final class CurrentMark: Sendable {
+    /// The last monotonic time at which the node was running.
     let time = Atomic<Int64>(.max)
+    /// The longest pause before that time after which it has not synced with a peer, in milliseconds.
+    let unsyncedPause = Atomic<Int64>(0)
 }
 
 extension Registry {
-    /// Records that this node has missed no expiry up to a monotonic time. While it has peers, heartbeats are
-    /// rejected if that time is more than half of their lease ago.
-    package func markCurrent(at time: Int64) { currentMark.time.store(time, ordering: .relaxed) }
+    /// Records that this node has missed no expiry up to a monotonic time, except during `unsyncedPause` milliseconds.
+    /// While it has peers, heartbeats are rejected if that pause, or the time since the mark, exceeds half their lease.
+    package func markCurrent(at time: Int64, unsyncedPause: Int64 = 0) {
+        currentMark.unsyncedPause.store(unsyncedPause, ordering: .relaxed)
+        currentMark.time.store(time, ordering: .releasing)
+    }
 
     package func setHasPeers(_ hasPeers: Bool) { locked { $0.core.hasPeers = hasPeers } }
 }
@@ -19,7 +25,8 @@ extension Registry {
 extension StoreCore {
     /// Returns whether other nodes may have expired a lease during a pause, and this node has not synced since.
     func mayHaveExpiredElsewhere(_ slot: UInt32, now: Moment) -> Bool {
-        let pause: Int64 = now.monotonic &- currentMark.time.load(ordering: .relaxed)
+        let sinceMark: Int64 = now.monotonic &- currentMark.time.load(ordering: .acquiring)
+        let pause: Int64 = max(sinceMark, currentMark.unsyncedPause.load(ordering: .relaxed))
         return pause >= Self.stalePauseMilliseconds && pause > leases.length(slot) / 2 && hasPeers
     }
 

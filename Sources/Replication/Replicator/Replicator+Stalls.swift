@@ -6,6 +6,8 @@ struct StallState: Sendable {
     var runningAt: Int64?
     /// When the node resumed from a stall, or nil once it has synced with a peer.
     var staleSince: Int64?
+    /// The longest of the stalls that `staleSince` stands for, in milliseconds.
+    var length: Int64 = 0
 }
 
 /// During a stall (a suspended machine or stopped process), other nodes may expire leases without this node hearing of
@@ -16,6 +18,10 @@ extension Replicator {
         stall.staleSince == nil && !isReturning ? now.monotonic &+ ReplicatorSettings.stallThreshold : nil
     }
 
+    /// The length of the stall from which the node is recovering, or 0. Nil while it returns to a cluster that ran
+    /// without it.
+    package var unsyncedPause: Int64? { isReturning ? nil : stall.staleSince == nil ? 0 : stall.length }
+
     /// Reports that the process ran without a stall from the last tick until `time`, so that a tick that is only late
     /// is not mistaken for a stall.
     mutating func recordRunning(until time: Int64) { stall.runningAt = stall.runningAt.map { max($0, time) } }
@@ -25,6 +31,7 @@ extension Replicator {
         stall.runningAt = now.monotonic
         guard gap > ReplicatorSettings.stallThreshold, phase == .ready, !peers.isEmpty else { return }
         counters.stalls += 1
+        stall.length = stall.staleSince == nil ? gap : max(stall.length, gap)
         stall.staleSince = now.monotonic
     }
 

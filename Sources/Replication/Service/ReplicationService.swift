@@ -100,7 +100,12 @@ package final class ReplicationService: GossipApplication {
                 let start = clock.monotonicMilliseconds()
                 if let address = keyRejection.withLock({ $0.take() }) { step([.keyRejected(by: address)], node) }
                 step([.tick], node)
-                monitor.ticked(at: start, isTrusted: state.withLock { $0.replicator.currentUntil != nil })
+                let (isTrusted, pause): (Bool, Int64?) = state.withLock {
+                    ($0.replicator.currentUntil != nil, $0.replicator.unsyncedPause)
+                }
+                monitor.ticked(at: start, isTrusted: isTrusted)
+                // The wait for peers must not turn a short stall into one that rejects heartbeats.
+                if !isTrusted, let pause { registry.markCurrent(at: start, unsyncedPause: pause) }
             } while (try? await Task.sleep(for: Self.tickInterval)) != nil
         }
     }

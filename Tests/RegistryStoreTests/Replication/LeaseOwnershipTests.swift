@@ -49,13 +49,23 @@ struct LeaseOwnershipTests {
             let sent = pair.clock.registryClock.unixMilliseconds()
             #expect(owner.renewForwarded([(lease, 0)], sentUnix: sent).isEmpty == isAccepted)
         }
-        func markCurrent() { for registry in [owner, pair.b.registry] { registry.markCurrent(at: pair.clock.now) } }
+        func markCurrent(unsyncedPause: Int64 = 0) {
+            for registry in [owner, pair.b.registry] {
+                registry.markCurrent(at: pair.clock.now, unsyncedPause: unsyncedPause)
+            }
+        }
         markCurrent()
         pair.clock.advance(milliseconds: 5_000)
         try expect(isAccepted: true)
         pair.clock.advance(milliseconds: 1)
         try expect(isAccepted: false)
+        markCurrent(unsyncedPause: 5_001)
+        try expect(isAccepted: false)
         markCurrent()
+        try expect(isAccepted: true)
+        // The time that the node waits for its peers is not part of the pause.
+        markCurrent(unsyncedPause: 4_000)
+        pair.clock.advance(milliseconds: 2_000)
         try expect(isAccepted: true)
     }
 

@@ -310,7 +310,9 @@ package final class ClusterWorld {
         } else {
             give(.tick, to: node)
         }
-        if process.replicator.currentUntil != nil { process.registry.markCurrent(at: node.moment.monotonic) }
+        if let pause = process.replicator.unsyncedPause {
+            process.registry.markCurrent(at: node.moment.monotonic, unsyncedPause: pause)
+        }
     }
 
     /// Feeds an event to the membership core and performs its effects.
