@@ -5,7 +5,7 @@ import Synchronization
 final class CurrentMark: Sendable {
     /// The last monotonic time at which the node was running.
     let time = Atomic<Int64>(.max)
-    /// The longest pause before that time after which it has not synced with a peer, in milliseconds.
+    /// The length of the pause from which the node is still recovering, in milliseconds, or 0.
     let unsyncedPause = Atomic<Int64>(0)
 }
 

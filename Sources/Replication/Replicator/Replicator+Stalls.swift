@@ -6,7 +6,7 @@ struct StallState: Sendable {
     var runningAt: Int64?
     /// When the node resumed from a stall, or nil once it has synced with a peer.
     var staleSince: Int64?
-    /// The longest of the stalls that `staleSince` stands for, in milliseconds.
+    /// The longest stall since the node was last in sync, in milliseconds. Valid only while `staleSince` is set.
     var length: Int64 = 0
 }
 

@@ -203,7 +203,7 @@ struct RecordSource {
             if !set.rdata.isEmpty { result.rrsets.append(set) }
             return
         }
-        // The digest depends on the order, which must not show where each record came from.
+        // Sort a merged set, so that equal records have the same digest whichever source each came from.
         if set.rdata.count > result.rrsets[index].rdata.count {
             set.rdata = set.rdata.map { (key: Self.canonical($0, type), rdata: $0) }
                 .sorted { $0.key.lexicographicallyPrecedes($1.key) }.map(\.rdata)
