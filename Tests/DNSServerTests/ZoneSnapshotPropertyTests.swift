@@ -211,11 +211,21 @@ private struct SnapshotRun {
             .union(reverse)
     }
 
+    /// The hosts whose first label `targetstrip` removes in SRV records.
+    private func strippedHosts() throws -> [OwnerName] {
+        try server.registry.range(namespace: .default, lower: [], upper: nil).entries.compactMap { entry in
+            guard entry.registration?.targetStrip == 1, case .name(let host)? = entry.host else { return nil }
+            return try OwnerName(host)
+        }
+    }
+
     /// Whether the hosts of the last name in `chain` lead to a loop of two or more aliases.
     private func leadsToLoop(_ chain: [String]) throws -> Bool {
         guard let name = chain.last else { return false }
         let records = try server.sendQuery(name, .srv, tcp: true).answers.filter { "\($0.owner)" == name }
-        let hosts = Set(records.compactMap { ViewHarness.text($0).split(separator: " ").last.map(String.init) })
+        let targets = Set(records.compactMap { ViewHarness.text($0).split(separator: " ").last.map(String.init) })
+        let hosts = try targets.union(
+            strippedHosts().filter { targets.contains("\($0.droppingFirst(1))") }.map { "\($0)" })
         return try hosts.subtracting([name]).contains { try chain.contains($0) || leadsToLoop(chain + [$0]) }
     }
 
