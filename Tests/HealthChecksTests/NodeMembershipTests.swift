@@ -49,6 +49,22 @@ struct NodeMembershipTests {
         #expect(views.allSatisfy { keys.count(where: $0.isSuccessor) > 60 })
     }
 
+    @Test("A node acts for a failed one only after its suspicion of all other peers has ended")
+    func suspicion() {
+        let membership = NodeMembership.shared("n1")
+        func acts(_ nodes: [String: MemberList.State], suspects: Set<String>) -> Bool {
+            var list = MemberList(nodes: nodes, successors: ["n1"] + nodes.keys.filter { nodes[$0] == .alive })
+            list.suspects = suspects
+            membership.update(list, now: moment(0))
+            return (0..<50).contains { membership.isSuccessor(for: "key\($0)") }
+        }
+        #expect(!acts(["a": .failed, "b": .alive], suspects: ["b"]))
+        #expect(acts(["a": .failed, "b": .alive], suspects: []))
+        #expect(acts(["a": .failed, "b": .failed], suspects: []))
+        #expect(acts(["a": .failed, "b": .alive, "c": .alive], suspects: ["b"]))
+        #expect(acts(["a": .left, "b": .alive], suspects: ["b"]))
+    }
+
     @Test("An expired presence record is a failure only while this node reaches the store")
     func presence() async throws {
         let node = try MonitorFixture(membership: .shared("n1"))

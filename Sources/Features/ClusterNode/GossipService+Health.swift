@@ -37,6 +37,7 @@ extension GossipService {
                 continue
             }
             list.nodes[name] = .alive
+            if member.state == .suspect { list.suspects.insert(name) }
             let tags = PeerTags(member)
             list.origins[name] = UInt64(tags.origin, radix: 16)
             if tags.isNewcomer { list.newcomers.insert(name) }

@@ -194,6 +194,7 @@ extension ClusterWorld {
                 continue
             }
             list.successors.append(name)
+            if member.state == .suspect { list.suspects.insert(name) }
             let peer = numbers[member.address].flatMap { nodes[$0].name == name ? nodes[$0].process : nil }
             if peer?.registry.isNewcomer == true { list.newcomers.insert(name) }
             if peer?.isFenced != true { list.witnesses.append(name) }

@@ -15,6 +15,8 @@ package struct MemberList: Hashable, Sendable {
     package var witnesses: [String] = []
     /// The nodes that have announced a shutdown and are still listed as alive.
     package var leaving: Set<String> = []
+    /// The nodes that have missed a probe and are still listed as alive.
+    package var suspects: Set<String> = []
     /// The origin of each live node's writes, in a gossip cluster.
     package var origins: [String: UInt64] = [:]
     /// The live nodes that started without data that they had stored under their name.
@@ -23,6 +25,12 @@ package struct MemberList: Hashable, Sendable {
     package init(nodes: [String: State] = [:], successors: [String] = []) {
         self.nodes = nodes
         self.successors = successors
+    }
+
+    /// Whether a node has failed, and all the remaining peers are about to.
+    fileprivate var isLosingEveryPeer: Bool {
+        !suspects.isEmpty && nodes.values.contains(.failed)
+            && nodes.allSatisfy { $0.value != .alive || suspects.contains($0.key) }
     }
 }
 
@@ -85,7 +93,9 @@ struct MembershipTracker {
         }
         trackReturns(list, now: now.monotonic)
         view.isSettled = true
-        view.successors = list.successors.sorted()
+        // This node may be the one that is cut off. A peer that has not missed it yet would trust what it writes.
+        let abstains: Bool = list.isLosingEveryPeer
+        view.successors = list.successors.filter { !abstains || $0 != view.localNode }.sorted()
         (view.legacyNodes, view.nodesWithoutAPI) = (list.legacyNodes, list.nodesWithoutAPI)
         for (node, status) in view.nodes where status == .alive && list.nodes[node] == nil {
             view.nodes[node] = .failed(since: now.unix)
