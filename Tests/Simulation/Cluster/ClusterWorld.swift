@@ -284,6 +284,11 @@ package final class ClusterWorld {
 
     private func wake(_ node: ClusterNode, _ boot: Int, _ time: Milliseconds) {
         guard let process = node.running, process.boot == boot, process.wake == time else { return }
+        node.setClock(now)
+        // A timer never fires before the machine's own clock, which may run slow, has reached its time.
+        guard node.clock.now >= time else {
+            return heap.insert(.wake(node: node.number, boot: boot, at: time), at: now + 1_000)
+        }
         give(.timer, to: node)
     }
 
