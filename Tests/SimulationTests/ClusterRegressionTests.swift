@@ -203,6 +203,27 @@ struct ClusterRegressionTests {
         late@29147+2574:3,4,1897;ring@34728+5708:3,2,0;readdress@37400+2:6,0,0;pause@53476+240:0,1,0;\
         ring@54550+930:0,2,0
         """,
+        "a bridge host restarts without its name and its data": """
+        seed=139219650236471 nodes=4 tick=100 latency=40000 jitter=50 warmup=6000 chaos=46000 tombstones=86400 \
+        page=3 queue=8388608 rate=65536 renewing=1 putting=0 permanent=0 granted=0 contested=0 lease=6000 \
+        actions=150 writers=7 preservation=0 preservedmax=20000 checked=4 seeds=64 metadata=0 origins=4096 sourced=0 \
+        timing=fast serf=false sealed=false disk=false varied=true consul=true \
+        faults=crash@20109+16846:0,0,0;rename@36954+2:0,0,0
+        """,
+        "a slow clock on a node without peers": """
+        seed=139219650236774 nodes=2 tick=100 latency=2000 jitter=10 warmup=6000 chaos=40000 tombstones=86400 \
+        page=16 queue=8388608 rate=3000 renewing=0 putting=0 permanent=0 granted=0 contested=0 lease=15000 \
+        actions=30 writers=0 preservation=0 preservedmax=20000 checked=0 seeds=64 metadata=0 origins=4096 sourced=0 \
+        timing=local serf=false sealed=false disk=false varied=true consul=false \
+        faults=drift@0+46000:1,0,-110;stop@8829+25848:1,0,1;slow@24448+17644:0,1,342;readdress@34676+2:1,0,0
+        """,
+        "an isolated node loses an agent before its last peer": """
+        seed=139219650236999 nodes=3 tick=50 latency=150 jitter=100 warmup=6000 chaos=45333 tombstones=86400 page=1 \
+        queue=8388608 rate=65536 renewing=1 putting=4 permanent=2 granted=0 contested=2 lease=9000 actions=60 \
+        writers=7 preservation=0 preservedmax=20000 checked=4 seeds=64 metadata=0 origins=4096 sourced=4 timing=lan \
+        serf=false sealed=false disk=false varied=true consul=true \
+        faults=flip@0+51333:0,0,5;offset@0+51333:0,0,2171;isolate@36076+5963:0,2,0
+        """,
         "all disks are a month old": "seed=3 writers=7 faults=outage@64000+3000:0,0,0",
         "one old disk among current ones": "seed=4 writers=7 faults=oldDisk@40000+25000:0,0,0",
         "empty nodes join a node with an old disk": """

@@ -50,12 +50,13 @@ extension ClusterWorld {
         }
         var wrongSince: [[Int]: Int64] = [:]
         for (number, backend) in health.backends.enumerated() {
-            let probers = live.filter { hasRoute(from: $0.node, to: backend) }.map(\.node.name)
+            let routed = live.map(\.node).filter { hasRoute(from: $0, to: backend) }
             for (node, process) in live {
                 guard let stored = process.registry.entry(namespace: .default, id: "h\(number)")?.health else {
                     continue
                 }
                 figures.healthChecks += 1
+                let probers = routed.filter { !hasForgotten($0, beingHomeOf: backend, stored) }.map(\.name)
                 let isReached = stored.localRegistrant == nil ? !probers.isEmpty : probers.contains(stored.node)
                 guard stored.isFailing == (backend.state == .up && isReached) else { continue }
                 let since = max(
@@ -70,7 +71,8 @@ extension ClusterWorld {
                     fail(.detection, what)
                 }
                 if backend.state == .up, backend.blindNodes.isEmpty, isQuiet(backend, calm: calm),
-                    backend.kind != .bridged || nodes[SimulatedBackend.bridgeHost].process != nil,
+                    backend.kind != .bridged || bridgeHost.process != nil,
+                    !hasForgotten(bridgeHost, beingHomeOf: backend, stored),
                     stored.isFailing, now > since + Self.riseTime(backend)
                 {
                     fail(.recovery, what)
@@ -78,6 +80,16 @@ extension ClusterWorld {
             }
         }
         health.wrongSince = wrongSince
+    }
+
+    private var bridgeHost: ClusterNode { nodes[SimulatedBackend.bridgeHost] }
+
+    /// Whether a bridge host has lost both its name and its data. Nothing then distinguishes it from a machine that has
+    /// another container at the address, so it must not probe.
+    private func hasForgotten(_ node: ClusterNode, beingHomeOf backend: SimulatedBackend, _ stored: InstanceHealth)
+        -> Bool
+    {
+        backend.kind == .bridged && node === bridgeHost && node.forgottenNames.contains(stored.home ?? stored.node)
     }
 
     /// Whether messages are prompt, and nothing but the backend's state has changed for a while.
@@ -123,7 +135,8 @@ extension ClusterWorld {
         }
         guard let calm = watch.calmSince, backend.state == .up, before.localRegistrant == nil,
             backend.blindNodes.union(nodes.indices.filter(backend.isShadowed)).count == 1,
-            now - backend.confusedAt > Self.quietTime, live.count > 2,
+            !hasForgotten(bridgeHost, beingHomeOf: backend, before), now - backend.confusedAt > Self.quietTime,
+            live.count > 2,
             isQuiet(backend, calm: calm, routesMayChange: true)
         else { return }
         fail(.confirmation, "\(id) fails at n\(node.number), although only one node cannot reach it")
