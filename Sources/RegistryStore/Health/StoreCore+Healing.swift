@@ -109,8 +109,13 @@ extension StoreCore {
         let sawRunnerWithoutWriter: Bool = seniority.hasSeen(own.node, without: origin)
         // Each side of a partition had its own runner, so compare what the two could see.
         guard own.node == theirs.node else {
+            // A writer that started during the partition does not know that it is cut off from this node.
+            let isProbing: Bool = own.node == leases.node && !isCatchingUp(now)
             return sawRunnerWithoutWriter
-                && disputes.allSatisfy { $0.theirs.evidence < ($0.own?.evidence ?? .observed) }
+                && disputes.allSatisfy { own, theirs in
+                    theirs.evidence < (own?.evidence ?? .observed)
+                        || isProbing && own?.evidence == .observed && theirs.failure ?? .response != .response
+                }
         }
         // An outage can end before this node has missed the runner, which then asks for confirmation again.
         if disputes.allSatisfy({ $0.theirs.isolation == .complete }) { return !isCatchingUp(now) }
