@@ -224,6 +224,48 @@ struct ClusterRegressionTests {
         serf=false sealed=false disk=false varied=true consul=true \
         faults=flip@0+51333:0,0,5;offset@0+51333:0,0,2171;isolate@36076+5963:0,2,0
         """,
+        "a clone's original returns without its data": """
+        seed=261033385717753 nodes=3 tick=100 latency=150 jitter=50 warmup=6000 chaos=15110 tombstones=86400 \
+        page=1024 queue=1500 rate=3000 renewing=0 putting=0 permanent=0 granted=0 contested=0 lease=15000 actions=60 \
+        writers=1 preservation=0 preservedmax=20000 checked=4 seeds=64 metadata=0 origins=4096 sourced=0 \
+        timing=local serf=false sealed=false disk=true varied=true consul=true faults=clone@12063+7977:1,0,0;\
+        crash@17441+3669:0,0,0
+        """,
+        "a clone's original returns under a new name": """
+        seed=261033385719043 nodes=4 tick=75 latency=500 jitter=50 warmup=6000 chaos=56000 tombstones=86400 page=3 \
+        queue=8388608 rate=65536 renewing=1 putting=0 permanent=0 granted=0 contested=0 lease=15000 actions=10 \
+        writers=7 preservation=0 preservedmax=20000 checked=4 seeds=64 metadata=0 origins=4096 sourced=0 \
+        timing=local serf=false sealed=false disk=true varied=true consul=true faults=clone@31158+6657:3,0,0;\
+        leave@36815+9000:0,0,0;rename@45814+2:0,0,0
+        """,
+        "a write and its key's delete are apart for longer than tombstones last": """
+        seed=261033385718389 nodes=6 tick=100 latency=150 jitter=10 warmup=6000 chaos=71000 tombstones=23 page=3 \
+        queue=8388608 rate=65536 renewing=6 putting=0 permanent=2 granted=0 contested=0 lease=15000 actions=60 \
+        writers=7 preservation=0 preservedmax=20000 checked=4 seeds=64 metadata=0 origins=4096 sourced=0 \
+        timing=local serf=false sealed=false disk=true varied=true consul=true faults=stop@8965+3306:0,4,1;\
+        split@32602+28974:4,5,29
+        """,
+        "a node is listed again just before it restarts": """
+        seed=261033385718426 nodes=7 tick=50 latency=150 jitter=10 warmup=6000 chaos=57000 tombstones=86400 page=1 \
+        queue=8388608 rate=65536 renewing=3 putting=0 permanent=0 granted=1 contested=2 lease=9000 actions=150 \
+        writers=7 preservation=0 preservedmax=20000 checked=4 seeds=64 metadata=0 origins=4096 sourced=1 timing=fast \
+        serf=false sealed=false disk=false varied=true consul=true faults=split@6254+7742:4,1,9;\
+        split@11297+20781:5,3,19;stop@11675+20683:4,2,0;clone@24923+7678:2,1,0;stop@24941+2483:6,1,0;\
+        readdress@27423+2:6,0,0;readdress@32357+2:4,0,0
+        """,
+        "a runner restarts during a partition, and knows nothing of the other side": """
+        seed=261033385718794 nodes=4 tick=100 latency=10000 jitter=10 warmup=6000 chaos=48000 tombstones=86400 \
+        page=16 queue=8388608 rate=3000 renewing=1 putting=0 permanent=0 granted=0 contested=0 lease=6000 actions=60 \
+        writers=7 preservation=0 preservedmax=20000 checked=4 seeds=64 metadata=0 origins=4096 sourced=0 \
+        timing=local serf=false sealed=false disk=false varied=true consul=true faults=leave@11385+1811:1,2,0;\
+        crash@15691+18481:3,0,0;split@19286+24582:1,3,11;leave@39946+779:0,3,0
+        """,
+        "an expiry is on its way when the run is due to end": """
+        seed=276210834891342 nodes=7 tick=75 latency=40000 jitter=100 warmup=6000 chaos=32000 tombstones=86400 \
+        page=16 queue=8388608 rate=65536 renewing=0 putting=0 permanent=0 granted=0 contested=0 lease=9000 \
+        actions=60 writers=0 preservation=0 preservedmax=20000 checked=4 seeds=64 metadata=0 origins=4096 sourced=0 \
+        timing=local serf=false sealed=false disk=true varied=true consul=true faults=oldDisk@11516+3792:1,0,0
+        """,
         "all disks are a month old": "seed=3 writers=7 faults=outage@64000+3000:0,0,0",
         "one old disk among current ones": "seed=4 writers=7 faults=oldDisk@40000+25000:0,0,0",
         "empty nodes join a node with an old disk": """

@@ -45,7 +45,9 @@ struct ClusterSimulationTests {
         for result in failed.dropFirst(5) {
             print("REGDNS_SEED=\(result.scenario.seed): \(result.violation?.description ?? "")")
         }
-        #expect(failed.isEmpty, "seeds \(failed.map(\.scenario.seed))")
+        // A failed expectation prints its operands, and a whole result takes tens of kilobytes.
+        let failedSeeds = failed.map(\.scenario.seed)
+        #expect(failedSeeds.isEmpty)
     }
 
     private func report(_ result: ClusterResult) async throws {

@@ -18,6 +18,8 @@ struct ClusterHealth {
     var lossyAt: Int64 = 0
     /// When each name was last that of a node that was shutting down.
     var leftAt: [String: Int64] = [:]
+    /// The origin of the latest process of each name.
+    var origins: [String: UInt64] = [:]
 }
 
 /// Backends, their routes, drains and restores. Each node runs the server's `HealthMonitor` and `NodeMembership`.
@@ -44,6 +46,7 @@ extension ClusterWorld {
 
     func startHealthMonitor(of process: ClusterProcess, on node: ClusterNode) {
         guard scenario.checked > 0 else { return }
+        health.origins[node.name] = process.origin
         let writer = FakeExternalStore(
             process.registry,
             refusal: { [registry = process.registry, bug] intents in
@@ -198,7 +201,8 @@ extension ClusterWorld {
             let peer = numbers[member.address].flatMap { nodes[$0].name == name ? nodes[$0].process : nil }
             if peer?.registry.isNewcomer == true { list.newcomers.insert(name) }
             if peer?.isFenced != true { list.witnesses.append(name) }
-            list.origins[name] = peer?.origin
+            // A member's tags outlive its process.
+            list.origins[name] = peer?.origin ?? health.origins[name]
         }
         return list
     }

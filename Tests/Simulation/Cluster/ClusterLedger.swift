@@ -152,7 +152,13 @@ struct ClusterLedger {
                 )
             }
         }
-        if change.current != nil, had[node].insert(version.dot).inserted { _ = isLate(version, key, now) }
+        if change.current != nil, !had[node].contains(version.dot) {
+            // An amendment is as late as the write that it derives from, if that is new to the node too.
+            let write = made[version.dot]?.clientWrite.flatMap { made[$0]?.version }
+            if let write, !hasHad(write, of: key, at: node) { _ = isLate(write, key, now) }
+            _ = isLate(version, key, now)
+            had[node].insert(version.dot)
+        }
         if let before = known[node][key], Self.goesBack(version, before), !isLate(version, key, now),
             // A node cannot order its own write after a tombstone that has expired. That matters only if the clock of
             // the delete was further ahead than tombstones are retained.
@@ -273,12 +279,22 @@ struct ClusterLedger {
                         .context, now,
                         "n\(node) claims \(last.version.brief) of \(name(key)) and has \(here?.brief ?? "nothing")")
                 }
-            } else if let here, here.kind == .write, here < last.version {
+            } else if let here, here.kind == .write, here < last.version, !willBeLate(here, for: last, now) {
                 throw violation(
                     .context, now,
                     "n\(node) claims the removal \(last.version.brief) of \(name(key)) and shows \(here.brief)")
             }
         }
+    }
+
+    /// Returns whether a write has yet to reach the node that removed its key, whose tombstone has expired.
+    private func willBeLate(_ write: Version, for removal: Made, _ now: Int64) -> Bool {
+        (now - removal.at) / 1_000 > tombstoneMilliseconds && !hasHad(write, of: removal.key, at: removal.node)
+    }
+
+    /// Returns whether a node has seen a client's write, or any amendment of it.
+    private func hasHad(_ write: Version, of key: Int, at node: Int) -> Bool {
+        byKey[key].contains { $0.version.isSameClientWrite(as: write) && had[node].contains($0.version.dot) }
     }
 
     func violation(_ invariant: ClusterViolation.Invariant, _ now: Int64, _ text: String) -> ClusterViolation {

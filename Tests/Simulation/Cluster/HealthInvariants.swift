@@ -55,6 +55,7 @@ extension ClusterWorld {
                 guard let stored = process.registry.entry(namespace: .default, id: "h\(number)")?.health else {
                     continue
                 }
+                if backend.kind == .bridged, isCloneTakenForBridgeHost(stored.home ?? stored.node) { continue }
                 figures.healthChecks += 1
                 let probers = routed.filter { !hasForgotten($0, beingHomeOf: backend, stored) }.map(\.name)
                 let isReached = stored.localRegistrant == nil ? !probers.isEmpty : probers.contains(stored.node)
@@ -90,6 +91,20 @@ extension ClusterWorld {
         -> Bool
     {
         backend.kind == .bridged && node === bridgeHost && node.forgottenNames.contains(stored.home ?? stored.node)
+    }
+
+    /// Whether the name is that of a clone of the bridge host, and one of the two has since lost its name or its data.
+    /// Nothing then distinguishes the clone from the renamed host.
+    private func isCloneTakenForBridgeHost(_ name: String) -> Bool {
+        guard scenario.hasDisk,
+            let clone = scenario.faults.first(where: { $0.kind == .clone && $0.other == bridgeHost.number }),
+            name.prefix(while: { $0 != "-" }) == "n\(clone.node)"
+        else { return false }
+        return scenario.faults.contains { fault in
+            [.crash, .gone, .clone, .rename].contains(fault.kind) && fault.at * 1_000 <= now
+                && (fault.node == clone.other && fault.end >= clone.at
+                    || fault.node == clone.node && fault.at >= clone.end)
+        }
     }
 
     /// Whether messages are prompt, and nothing but the backend's state has changed for a while.

@@ -62,6 +62,8 @@ extension ClusterWorld {
         if watch.samples.isMultiple(of: 40) { checkLedger(live) }
         guard now >= scenario.calmAt * 1_000 else { return }
         checkEquality(live)
+        // An operation may still be on its way. `checkEquality` limits how long that takes.
+        guard watch.calmSince == nil || watch.unequalAt != now else { return }
         let rest = staleBound + 2_000_000
         if let since = watch.calmSince, now >= max(since, scenario.calmAt * 1_000) + rest, haveExpiriesSettled,
             hasHealthSettled, source.wrongSince.isEmpty
