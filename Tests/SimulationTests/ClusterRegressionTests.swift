@@ -266,6 +266,14 @@ struct ClusterRegressionTests {
         actions=60 writers=0 preservation=0 preservedmax=20000 checked=4 seeds=64 metadata=0 origins=4096 sourced=0 \
         timing=local serf=false sealed=false disk=true varied=true consul=true faults=oldDisk@11516+3792:1,0,0
         """,
+        "a clone restarts before it meets its original": """
+        seed=165541331505532 nodes=3 tick=100 latency=10000 jitter=10 warmup=6000 chaos=51000 tombstones=86400 \
+        page=16 queue=1500 rate=65536 renewing=0 putting=0 permanent=1 granted=1 contested=0 lease=15000 actions=150 \
+        writers=3 preservation=0 preservedmax=20000 checked=4 seeds=64 metadata=0 origins=4096 sourced=0 timing=fast \
+        serf=false sealed=false disk=true varied=true consul=false faults=clone@12485+9233:1,0,0;\
+        pause@17125+29807:0,2,0;split@25399+27537:1,2,1;isolate@30194+21868:2,1,0;outage@31141+3000:0,0,0;\
+        leave@38797+5218:2,0,0
+        """,
         "all disks are a month old": "seed=3 writers=7 faults=outage@64000+3000:0,0,0",
         "one old disk among current ones": "seed=4 writers=7 faults=oldDisk@40000+25000:0,0,0",
         "empty nodes join a node with an old disk": """

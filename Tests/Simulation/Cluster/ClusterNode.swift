@@ -100,7 +100,7 @@ final class ClusterProcess {
 
     init(
         member: SimulatedNode, replicator: Replicator, registry: Registry, observer: ClusterObserver, boot: Int,
-        startedAt: Int64
+        startedAt: Int64, adoptions: AdoptionLedger?
     ) {
         self.member = member
         self.replicator = replicator
@@ -109,7 +109,7 @@ final class ClusterProcess {
         self.boot = boot
         self.startedAt = startedAt
         origin = registry.origin
-        membership = .shared(by: registry)
+        membership = .shared(by: registry, resuming: adoptions)
     }
 
     deinit { registry.removeObservers() }
@@ -163,6 +163,8 @@ struct ClusterDisk {
 
     /// The name of the node that last started on it.
     var nodeName: String?
+    /// What the last process had adopted from a former name, like the server's `AdoptionFile`.
+    var adoptions: AdoptionLedger?
     private var rows: [EntryKey: Row] = [:]
     private var leases: [LeaseID: DurableLease] = [:]
     private var origins: [UInt64: DurableOrigin] = [:]

@@ -1,6 +1,7 @@
 import Basics
 import ConsulAPI
 import DNSWire
+import HealthChecks
 import Memberlist
 import RegdnsTestKit
 import RegistryStore
@@ -225,7 +226,7 @@ package final class ClusterWorld {
         let replicator = Replicator(settings, registry: registry, now: node.moment)
         let process = ClusterProcess(
             member: member, replicator: replicator, registry: registry, observer: observer, boot: node.boots,
-            startedAt: now)
+            startedAt: now, adoptions: node.disk.adoptions)
         if scenario.usesAPIs || scenario.hasConsulChecks {
             let apis = ClusterAPIServer(
                 registry, on: node, membership: scenario.hasConsulChecks ? process.membership : nil)
@@ -260,6 +261,10 @@ package final class ClusterWorld {
         if gracefully { flush(node) }
         drain(node)
         if !gracefully { node.crashedBoots.insert(node.boots) }
+        if let ledger = node.process?.membership.adoptions {
+            node.disk.adoptions =
+                ledger.rows.isEmpty ? nil : .init(formerNode: ledger.formerNode, resuming: ledger.rows)
+        }
         node.process = nil
         node.isPaused = false
         node.isLeaving = false
