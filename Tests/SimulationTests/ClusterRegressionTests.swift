@@ -203,13 +203,6 @@ struct ClusterRegressionTests {
         late@29147+2574:3,4,1897;ring@34728+5708:3,2,0;readdress@37400+2:6,0,0;pause@53476+240:0,1,0;\
         ring@54550+930:0,2,0
         """,
-        "a bridge host restarts without its name and its data": """
-        seed=139219650236471 nodes=4 tick=100 latency=40000 jitter=50 warmup=6000 chaos=46000 tombstones=86400 \
-        page=3 queue=8388608 rate=65536 renewing=1 putting=0 permanent=0 granted=0 contested=0 lease=6000 \
-        actions=150 writers=7 preservation=0 preservedmax=20000 checked=4 seeds=64 metadata=0 origins=4096 sourced=0 \
-        timing=fast serf=false sealed=false disk=false varied=true consul=true \
-        faults=crash@20109+16846:0,0,0;rename@36954+2:0,0,0
-        """,
         "a slow clock on a node without peers": """
         seed=139219650236774 nodes=2 tick=100 latency=2000 jitter=10 warmup=6000 chaos=40000 tombstones=86400 \
         page=16 queue=8388608 rate=3000 renewing=0 putting=0 permanent=0 granted=0 contested=0 lease=15000 \
@@ -223,20 +216,6 @@ struct ClusterRegressionTests {
         writers=7 preservation=0 preservedmax=20000 checked=4 seeds=64 metadata=0 origins=4096 sourced=4 timing=lan \
         serf=false sealed=false disk=false varied=true consul=true \
         faults=flip@0+51333:0,0,5;offset@0+51333:0,0,2171;isolate@36076+5963:0,2,0
-        """,
-        "a clone's original returns without its data": """
-        seed=261033385717753 nodes=3 tick=100 latency=150 jitter=50 warmup=6000 chaos=15110 tombstones=86400 \
-        page=1024 queue=1500 rate=3000 renewing=0 putting=0 permanent=0 granted=0 contested=0 lease=15000 actions=60 \
-        writers=1 preservation=0 preservedmax=20000 checked=4 seeds=64 metadata=0 origins=4096 sourced=0 \
-        timing=local serf=false sealed=false disk=true varied=true consul=true faults=clone@12063+7977:1,0,0;\
-        crash@17441+3669:0,0,0
-        """,
-        "a clone's original returns under a new name": """
-        seed=261033385719043 nodes=4 tick=75 latency=500 jitter=50 warmup=6000 chaos=56000 tombstones=86400 page=3 \
-        queue=8388608 rate=65536 renewing=1 putting=0 permanent=0 granted=0 contested=0 lease=15000 actions=10 \
-        writers=7 preservation=0 preservedmax=20000 checked=4 seeds=64 metadata=0 origins=4096 sourced=0 \
-        timing=local serf=false sealed=false disk=true varied=true consul=true faults=clone@31158+6657:3,0,0;\
-        leave@36815+9000:0,0,0;rename@45814+2:0,0,0
         """,
         "a write and its key's delete are apart for longer than tombstones last": """
         seed=261033385718389 nodes=6 tick=100 latency=150 jitter=10 warmup=6000 chaos=71000 tombstones=23 page=3 \

@@ -16,7 +16,6 @@ extension ClusterWorld {
             log("n\(node.number) is now at \(node.address)")
         }
         if hasActiveFault(.rename, on: node) {
-            if !scenario.hasDisk || node.disk.nodeName != node.name { node.forgottenNames.insert(node.name) }
             node.name = "n\(node.number)-\(node.boots)"
             log("n\(node.number) is now called \(node.name)")
         }

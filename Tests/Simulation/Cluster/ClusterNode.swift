@@ -11,8 +11,6 @@ import Synchronization
 final class ClusterNode {
     let number: Int
     var name: String
-    /// The earlier names of which the machine had no record when it restarted under another one.
-    var forgottenNames: Set<String> = []
     var address: GossipAddress
     let clock = VirtualClock()
     let registryClock: RegistryClock

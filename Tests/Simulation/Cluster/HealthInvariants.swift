@@ -50,14 +50,12 @@ extension ClusterWorld {
         }
         var wrongSince: [[Int]: Int64] = [:]
         for (number, backend) in health.backends.enumerated() {
-            let routed = live.map(\.node).filter { hasRoute(from: $0, to: backend) }
+            let probers = live.filter { hasRoute(from: $0.node, to: backend) }.map(\.node.name)
             for (node, process) in live {
                 guard let stored = process.registry.entry(namespace: .default, id: "h\(number)")?.health else {
                     continue
                 }
-                if backend.kind == .bridged, isCloneTakenForBridgeHost(stored.home ?? stored.node) { continue }
                 figures.healthChecks += 1
-                let probers = routed.filter { !hasForgotten($0, beingHomeOf: backend, stored) }.map(\.name)
                 let isReached = stored.localRegistrant == nil ? !probers.isEmpty : probers.contains(stored.node)
                 guard stored.isFailing == (backend.state == .up && isReached) else { continue }
                 let since = max(
@@ -72,8 +70,7 @@ extension ClusterWorld {
                     fail(.detection, what)
                 }
                 if backend.state == .up, backend.blindNodes.isEmpty, isQuiet(backend, calm: calm),
-                    backend.kind != .bridged || bridgeHost.process != nil,
-                    !hasForgotten(bridgeHost, beingHomeOf: backend, stored),
+                    backend.kind != .bridged || nodes[SimulatedBackend.bridgeHost].process != nil,
                     stored.isFailing, now > since + Self.riseTime(backend)
                 {
                     fail(.recovery, what)
@@ -81,30 +78,6 @@ extension ClusterWorld {
             }
         }
         health.wrongSince = wrongSince
-    }
-
-    private var bridgeHost: ClusterNode { nodes[SimulatedBackend.bridgeHost] }
-
-    /// Whether a bridge host has lost both its name and its data. Nothing then distinguishes it from a machine that has
-    /// another container at the address, so it must not probe.
-    private func hasForgotten(_ node: ClusterNode, beingHomeOf backend: SimulatedBackend, _ stored: InstanceHealth)
-        -> Bool
-    {
-        backend.kind == .bridged && node === bridgeHost && node.forgottenNames.contains(stored.home ?? stored.node)
-    }
-
-    /// Whether the name is that of a clone of the bridge host, and one of the two has since lost its name or its data.
-    /// Nothing then distinguishes the clone from the renamed host.
-    private func isCloneTakenForBridgeHost(_ name: String) -> Bool {
-        guard scenario.hasDisk,
-            let clone = scenario.faults.first(where: { $0.kind == .clone && $0.other == bridgeHost.number }),
-            name.prefix(while: { $0 != "-" }) == "n\(clone.node)"
-        else { return false }
-        return scenario.faults.contains { fault in
-            [.crash, .gone, .clone, .rename].contains(fault.kind) && fault.at * 1_000 <= now
-                && (fault.node == clone.other && fault.end >= clone.at
-                    || fault.node == clone.node && fault.at >= clone.end)
-        }
     }
 
     /// Whether messages are prompt, and nothing but the backend's state has changed for a while.
@@ -150,8 +123,7 @@ extension ClusterWorld {
         }
         guard let calm = watch.calmSince, backend.state == .up, before.localRegistrant == nil,
             backend.blindNodes.union(nodes.indices.filter(backend.isShadowed)).count == 1,
-            !hasForgotten(bridgeHost, beingHomeOf: backend, before), now - backend.confusedAt > Self.quietTime,
-            live.count > 2,
+            now - backend.confusedAt > Self.quietTime, live.count > 2,
             isQuiet(backend, calm: calm, routesMayChange: true)
         else { return }
         fail(.confirmation, "\(id) fails at n\(node.number), although only one node cannot reach it")
