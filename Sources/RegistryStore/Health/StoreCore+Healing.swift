@@ -110,6 +110,7 @@ extension StoreCore {
         // Each side of a partition had its own runner, so compare what the two could see.
         guard own.node == theirs.node else {
             // A writer that started during the partition does not know that it is cut off from this node.
+            // This node's own probe therefore also beats any failure that is not a response from the backend.
             let isProbing: Bool = own.node == leases.node && !isCatchingUp(now)
             return sawRunnerWithoutWriter
                 && disputes.allSatisfy { own, theirs in

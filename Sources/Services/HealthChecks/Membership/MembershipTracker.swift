@@ -27,7 +27,7 @@ package struct MemberList: Hashable, Sendable {
         self.successors = successors
     }
 
-    /// Whether a node has failed, and all the remaining peers are about to.
+    /// Whether a node has failed, and every remaining peer is suspected.
     fileprivate var isLosingEveryPeer: Bool {
         !suspects.isEmpty && nodes.values.contains(.failed)
             && nodes.allSatisfy { $0.value != .alive || suspects.contains($0.key) }
