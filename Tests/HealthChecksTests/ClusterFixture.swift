@@ -9,15 +9,17 @@ final class ClusterFixture {
     private(set) var nodes: [MonitorFixture] = []
 
     /// - Parameter bridged: The nodes that have the instance's address on a container bridge.
+    /// - Parameter machines: The machine of each node that does not have one to itself.
     init(
-        _ count: Int = 3, bridged: Set<Int> = [], check: HealthCheck = MonitorFixture.tcp,
+        _ count: Int = 3, bridged: Set<Int> = [], machines: [Int: String] = [:],
+        check: HealthCheck = MonitorFixture.tcp,
         refusal: @escaping FakeExternalStore.Refusal = { _ in nil }
     ) async throws {
         for number in 1...count {
             let node = try MonitorFixture(
                 node: "n\(number)", origin: UInt64(number), clock: clock, membership: .shared("n\(number)"),
                 bridges: bridged.contains(number) ? [.init(address: 0xffff_0a00_00fe, mask: ~0xff)] : [],
-                refusal: refusal)
+                machine: machines[number] ?? "m\(number)", refusal: refusal)
             node.registry.startReplicating()
             nodes.append(node)
         }

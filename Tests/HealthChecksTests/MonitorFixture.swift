@@ -52,7 +52,8 @@ final class MonitorFixture {
     init(
         node: String = "n1", origin: UInt64 = 1, clock: VirtualClock = VirtualClock(),
         membership: NodeMembership? = nil, signer: HealthService.Signer? = nil,
-        bridges: [ContainerBridges.Network] = [], isStoreCurrent: (@Sendable () -> Bool)? = nil,
+        bridges: [ContainerBridges.Network] = [], machine: String? = nil,
+        isStoreCurrent: (@Sendable () -> Bool)? = nil,
         refusal: @escaping FakeExternalStore.Refusal = { _ in nil }
     ) throws {
         self.clock = clock
@@ -63,7 +64,7 @@ final class MonitorFixture {
         service = HealthService(
             registry: registry, writer: store, clock: clock.registryClock,
             scheduler: probes, membership: membership, signer: signer, isStoreCurrent: isStoreCurrent, store: store,
-            listBridges: { bridges })
+            listBridges: { bridges }, machine: machine)
         monitor = HealthMonitor(service)
     }
 

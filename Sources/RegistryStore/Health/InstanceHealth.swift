@@ -13,6 +13,19 @@ package struct InstanceHealth: Hashable, Sendable {
         }
     }
 
+    /// The machine whose container bridge a check probes. Unlike `home`, it outlasts a node's name and data.
+    package struct BridgeHost: Hashable, Sendable {
+        /// Identifies the machine's network until it reboots.
+        package let machine: String
+        /// The last home of the checks on that machine.
+        package let node: String
+
+        package init(machine: String, node: String) {
+            self.machine = machine
+            self.node = node
+        }
+    }
+
     /// The check definitions. Empty if the instance's API stores them in `extra`.
     package var checks: [HealthCheck]
     /// The result of each check, and of the node if it has failed.
@@ -25,6 +38,8 @@ package struct InstanceHealth: Hashable, Sendable {
     package private(set) var moveReason: String?
     /// It stays until the checks pass again, even after it has ended, so that they get no second one.
     package var grace: GracePeriod?
+    /// The home sets it if a check may probe one of its container bridges.
+    package var bridgeHost: BridgeHost?
     /// Proof that a client on the machine of `node` registered the checks, which lets them probe loopback addresses.
     /// Such checks never move to another node.
     package var localRegistrant: String?

@@ -49,7 +49,7 @@ extension InstanceHealth {
         }
         move(to: old.home ?? old.node, isHome: true)
         move(to: old.node, because: old.moveReason)
-        grace = old.grace
+        (grace, bridgeHost) = (old.grace, old.bridgeHost)
     }
 
     /// Holds failing checks on their new node until it has probed them. Frequent registrations would otherwise cancel

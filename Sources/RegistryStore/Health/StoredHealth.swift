@@ -27,6 +27,9 @@ final class StoredHealth: Sendable {
         if let grace = value.grace {
             fields.append(("grace", .object([("node", .string(grace.node)), ("until", .integer(Int(grace.endsAt)))])))
         }
+        if let host = value.bridgeHost {
+            fields.append(("bridge", .object([("machine", .string(host.machine)), ("node", .string(host.node))])))
+        }
         if let registrant = value.localRegistrant { fields.append(("registrant", .string(registrant))) }
         if !value.checks.isEmpty { fields.append(("checks", .array(value.checks.map(\.json)))) }
         if !value.results.isEmpty { fields.append(("results", .array(value.results.map(Self.json)))) }
@@ -57,6 +60,9 @@ final class StoredHealth: Sendable {
             localRegistrant: json.member("registrant")?.stringValue, drain: json.member("drain").flatMap { Drain($0) })
         health.grace = json.member("grace").map {
             InstanceHealth.GracePeriod(node: $0.text("node"), endsAt: $0.member("until")?.int64Value ?? 0)
+        }
+        health.bridgeHost = json.member("bridge").map {
+            InstanceHealth.BridgeHost(machine: $0.text("machine"), node: $0.text("node"))
         }
         let rest = document.dropFirst(prefix.count + reader.offset)
         // If the status is not the one that health implies, an owner changed it through an earlier version.

@@ -36,17 +36,18 @@ def enter_network():
 
 
 class Machine(Server):
-    def __init__(self, directory, number, *flags):
-        self.name, self.address = f"n{number}", f"10.78.0.{number}"
+    def __init__(self, directory, number, *flags, name=None):
+        self.namespace, self.address = f"n{number}", f"10.78.0.{number}"
+        self.name = name or self.namespace
         listeners = "--dns", f"{self.address}:53", "--http", f"{self.address}:8080"
         super().__init__(directory, "--node", self.name, "--insecure", *listeners, *map(str, flags))
-        self.launcher = ["ip", "netns", "exec", self.name]
+        self.launcher = ["ip", "netns", "exec", self.namespace]
 
     def lose(self, *networks):
-        ip(*(f"route add {network} via {NOWHERE}" for network in networks), namespace=self.name)
+        ip(*(f"route add {network} via {NOWHERE}" for network in networks), namespace=self.namespace)
 
     def repair(self):
-        ip(f"route flush via {NOWHERE}", namespace=self.name)
+        ip(f"route flush via {NOWHERE}", namespace=self.namespace)
 
     def is_degraded(self):
         return "cannot connect to instances" in str(self.call("GET", "/readyz"))
@@ -56,20 +57,21 @@ class MachinesTest(HealthTest):
     store_host = HUB
     gossip_profile = "local"
 
-    def machine(self, number, *flags, binary=None):
+    def machine(self, number, *flags, binary=None, name=None):
         """Starts a node and adds it to `nodes`."""
-        node = Machine(self.directory(), number, *flags)
+        node = Machine(self.directory(), number, *flags, name=name)
         self.addCleanup(node.repair)
         self.addCleanup(node.kill)
         with mock.patch.dict(os.environ, REGDNS=binary or os.environ["REGDNS"]):
             self.nodes = [*getattr(self, "nodes", []), node.start()]
         return node
 
-    def member(self, number, *flags, binary=None):
+    def member(self, number, *flags, binary=None, name=None, data=None):
         """Starts a gossip node with a data directory, and waits until all nodes list each other."""
         gossip = "--gossip", f"10.78.0.{number}:7946", "--gossip-profile", self.gossip_profile
         seeds = [word for node in getattr(self, "nodes", []) for word in ("--join", node.gossip)]
-        node = self.machine(number, *gossip, *seeds, "--data-dir", self.directory(), *flags, binary=binary)
+        storage = "--data-dir", data or self.directory()
+        node = self.machine(number, *gossip, *seeds, *storage, *flags, binary=binary, name=name)
         self.wait_for_members(self.nodes)
         return node
 

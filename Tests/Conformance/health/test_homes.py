@@ -46,6 +46,32 @@ class Homes(MachinesTest):
         self.member(1, "--etcd", "172.17.0.2:80").table("restore", backup)
         self.expect_runner("a", "n1")
 
+    def test_a_bridge_host_is_recognized_without_its_name_and_its_data(self):
+        home, other = self.member(1, "--etcd", "172.17.0.2:80"), self.member(2, "--etcd", "172.17.0.2:80")
+        home.register("web", "172.17.0.2:80", CHECK, instance_id="a")
+        self.expect("web", "172.17.0.2")
+        home.kill()
+        self.nodes = [other]
+        self.expect("web")
+        self.member(1, "--etcd", "172.17.0.2:80", name="recreated")
+        self.expect("web", "172.17.0.2")
+        self.expect_runner("a", "recreated")
+
+    def test_a_clone_yields_to_the_bridge_host_under_any_name(self):
+        data = self.directory()
+        home = self.member(1, "--etcd", "172.17.0.2:80", data=data)
+        other = self.member(3)
+        home.register("web", "172.17.0.2:80", CHECK, instance_id="a")
+        self.expect("web", "172.17.0.2")
+        home.stop()
+        self.nodes = [other]
+        self.member(2, "--etcd", "172.17.0.2:80", data=data)
+        self.expect_runner("a", "n2")
+        # The backend on the first machine is gone, and the clone's is another one.
+        self.member(1, name="recreated")
+        self.expect("web")
+        self.expect_runner("a", "recreated")
+
     def test_a_reconnected_agent_probes_again_immediately(self):
         agent, other = self.member(1), self.member(2)
         backend = self.backend("10.77.0.2")

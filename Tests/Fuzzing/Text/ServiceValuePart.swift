@@ -20,6 +20,7 @@ struct ServiceValuePart: FuzzPart {
         let health = #"""
             {"host":"::1","service":"web","id":"a","status":"DOWN","extra":{"_regdns":{"status":"UP","node":"n2",
             "home":"n1","moved":"n1 failed","grace":{"node":"n1","until":5},"registrant":"r","checks":[{"type":"tcp"}],
+            "bridge":{"machine":"m","node":"n1"},
             "results":[{"id":"tcp","type":"tcp","state":"critical","output":"x","since":1,"pending":true,
             "cause":"silence","isolation":"partial","passes":1}],"drain":{"reason":"r","since":1}},"a":1}}
             """#

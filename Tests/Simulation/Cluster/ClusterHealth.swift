@@ -60,7 +60,7 @@ extension ClusterWorld {
         let bridges = SimulatedBackend.hasBridge(node: node.number) ? [SimulatedBackend.bridge] : []
         let service = HealthService(
             registry: process.registry, writer: writer, clock: node.registryClock, scheduler: process.probes,
-            membership: process.membership, listBridges: { bridges })
+            membership: process.membership, listBridges: { bridges }, machine: "m\(node.number)")
         process.monitor = HealthMonitor(service)
     }
 

@@ -18,6 +18,8 @@ struct CheckPlacement {
         var suspects: Set<String> = []
         /// Whether the replies of the witnesses are overdue.
         var lacksReplies: Bool = false
+        /// Whether movable checks that this node runs may probe one of its container bridges.
+        var isOnOwnBridge: Bool = false
         /// The monotonic time at which the decision may change without any event.
         var revisitAt: Int64?
     }
@@ -75,6 +77,7 @@ struct CheckPlacement {
         let status = probe(entry, at: key, standby: nil, isMovable: isMovable, planner, now: now)
         var decision = Decision(results: status.mapValues { $0.storedResult(isMovable: isMovable) })
         decision.havePassed = !isMovable || status.values.allSatisfy(\.history.hasPassed)
+        decision.isOnOwnBridge = isMovable && mayBeOnOwnBridge(entry, now: now.monotonic)
         unreachable.remove(key)
         let wasUnconfirmed: Bool = unconfirmed.removeValue(forKey: key) != nil
         let suspects = health.checks.filter {

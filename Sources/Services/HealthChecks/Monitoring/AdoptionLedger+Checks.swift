@@ -19,6 +19,7 @@ extension AdoptionLedger {
             return nil
         }
         health.move(to: original, isHome: true)
+        if health.bridgeHost?.node == view.localNode { health.bridgeHost = nil }
         return entry.amend(to: health)
     }
 }

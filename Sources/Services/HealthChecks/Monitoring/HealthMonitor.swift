@@ -145,7 +145,9 @@ package struct HealthMonitor {
     private mutating func process(_ keys: [EntryKey]) async {
         for start in stride(from: 0, to: keys.count, by: Self.batchSize) where !Task.isCancelled {
             let now = service.clock.now
-            let planner = HealthPlanner(view: service.membership.view, now: now.unix, isMerged: registry.isReplicating)
+            let planner = HealthPlanner(
+                view: service.membership.view, now: now.unix, machine: service.machine, isMerged: registry.isReplicating
+            )
             var writes: [Write] = []
             for key in keys[start...].prefix(Self.batchSize) {
                 let write = examine(key, planner, now: now)
@@ -184,6 +186,9 @@ package struct HealthMonitor {
             checked.insert(key)
             // The lookup starts the wait after which a node that was never seen is absent.
             _ = service.membership.state(of: health.node)
+            if let host = health.bridgeHost, host.machine == service.machine {
+                _ = service.membership.state(of: host.node)
+            }
         } else {
             checked.remove(key)
         }

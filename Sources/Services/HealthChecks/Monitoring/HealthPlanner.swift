@@ -11,7 +11,7 @@ struct HealthPlanner: Sendable {
         case observer
         /// This node runs the checks and applies the drain.
         case runner
-        /// This node must become the runner, because the previous one is gone or was this node under another name.
+        /// This node must become the runner, because the previous one is gone or this node replaces the home.
         case takingOver
         /// The checks cannot move and their node is gone. This node reports that, and applies the drain.
         case reportingNodeFailure
@@ -28,6 +28,8 @@ struct HealthPlanner: Sendable {
     let view: MembershipView
     /// The current time in Unix milliseconds.
     let now: Int64
+    /// See `InstanceHealth.BridgeHost.machine`.
+    let machine: String?
     /// Whether other nodes merge this node's writes with their own, so that results must say what they rest on.
     var isMerged: Bool = false
 
@@ -39,7 +41,7 @@ struct HealthPlanner: Sendable {
         }
         if health.node == view.localNode { return .runner }
         let status = view.state(of: health.node)
-        if status == .formerSelf { return .takingOver }
+        if status == .formerSelf || reclaims(health) { return .takingOver }
         guard status.isGone || view.legacyNodes.contains(health.node), isSuccessor(for: entry) else { return .observer }
         return isMovable(entry) ? .takingOver : .reportingNodeFailure
     }
@@ -55,7 +57,24 @@ struct HealthPlanner: Sendable {
     /// Returns whether this node received the registration, possibly under its former name.
     func isHome(of health: InstanceHealth) -> Bool {
         let home = health.home ?? health.node
-        return home == view.localNode || view.state(of: home) == .formerSelf
+        return home == view.localNode || view.state(of: home) == .formerSelf || reclaims(health)
+    }
+
+    /// Returns whether the checks probe a container bridge of this machine, and no live node on it is their home.
+    private func reclaims(_ health: InstanceHealth) -> Bool {
+        guard view.isSettled, let host = health.bridgeHost, host.machine == machine else { return false }
+        // A clone on another machine can have made itself the home.
+        guard host.node != view.localNode else { return health.home ?? health.node != view.localNode }
+        let status: NodeStatus = view.state(of: host.node)
+        return status.isGone || status == .formerSelf
+    }
+
+    /// Returns the `bridgeHost` that this node stores while it runs the checks.
+    private func bridgeHost(of health: InstanceHealth, isOnOwnBridge: Bool) -> InstanceHealth.BridgeHost? {
+        guard let machine, isHome(of: health) else { return health.bridgeHost }
+        // A renamed node on another machine may be a clone, so it leaves the original's record alone.
+        let isOwn: Bool = health.bridgeHost.map { $0.machine == machine || $0.node == view.localNode } ?? isOnOwnBridge
+        return isOwn ? InstanceHealth.BridgeHost(machine: machine, node: view.localNode) : health.bridgeHost
     }
 
     /// Returns the write that corrects an instance's health, or nil if there is nothing for this node to write.
@@ -74,7 +93,9 @@ struct HealthPlanner: Sendable {
                 mayBeContested ? view.isolation ?? (decision.lacksReplies ? .partial : nil) : nil
             health.grace = decision.havePassed ? nil : health.grace ?? gracePeriod(takingOver: health)
             let reason: String? = role == .takingOver ? moveReason(from: health.node, decision) : nil
-            health.move(to: view.localNode, isHome: isHome(of: health), because: reason)
+            let isHome: Bool = isHome(of: health)
+            health.bridgeHost = bridgeHost(of: health, isOnOwnBridge: decision.isOnOwnBridge)
+            health.move(to: view.localNode, isHome: isHome, because: reason)
             if let node = decision.movesTo { health.move(to: node, because: reason) }
             health.results = health.checks.map { check in
                 var result: CheckResult = health.result(of: check) ?? .pending(check, since: now)

@@ -99,7 +99,7 @@ struct OutageProber {
         let revision: Int64? = isProbing ? registry.revision : nil
         guard revision != listedRevision else { return }
         listedRevision = revision
-        let planner = HealthPlanner(view: service.membership.view, now: now.unix)
+        let planner = HealthPlanner(view: service.membership.view, now: now.unix, machine: service.machine)
         var entries: [EntryKey: Entry] = [:]
         for namespace in registry.namespaces() where isProbing && namespace.kind == .registrations {
             await registry.scan(namespace) { chunk in

@@ -1,4 +1,6 @@
+import Basics
 import DNSWire
+import FoundationEssentials
 import NIOCore
 import RegistryStore
 
@@ -43,6 +45,16 @@ package struct ContainerBridges {
     /// Returns whether an IP address is on a container bridge of this machine.
     package static func contain(_ address: String) -> Bool {
         ofThisMachine().contains { $0.contains(ServiceHost(text: address)) }
+    }
+
+    /// Returns a value that only processes with the same bridges share, or nil if `/proc` cannot be read.
+    ///
+    /// It changes when the machine reboots. `/etc/machine-id` would not, but copies of a disk or an image share it.
+    static func identifyMachine() -> String? {
+        guard let boot = FileManager.default.contents(atPath: "/proc/sys/kernel/random/boot_id"), !boot.isEmpty,
+            let network = try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/ns/net")
+        else { return nil }
+        return String(FNV1a(Array(boot) + network.utf8).value, radix: 36)
     }
 
     static func ofThisMachine() -> [Network] {

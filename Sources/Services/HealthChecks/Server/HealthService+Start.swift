@@ -41,6 +41,6 @@ extension HealthService {
             registry: registry, writer: writer, clock: clock, targetPolicy: configuration.targetPolicy,
             scheduler: CheckScheduler(policy: configuration.targetPolicy, slots: slots), membership: membership,
             signer: signer, defaultTTL: defaultTTL, isStoreCurrent: isStoreCurrent, store: externalStore,
-            listBridges: ContainerBridges.ofThisMachine, logger: logger)
+            listBridges: ContainerBridges.ofThisMachine, machine: ContainerBridges.identifyMachine(), logger: logger)
     }
 }

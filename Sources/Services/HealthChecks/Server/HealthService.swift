@@ -31,6 +31,8 @@ package final class HealthService: Service, ServerPart {
     let isStoreCurrent: (@Sendable () -> Bool)?
     let store: (any ExternalStore)?
     let listBridges: @Sendable () -> [ContainerBridges.Network]
+    /// See `InstanceHealth.BridgeHost.machine`.
+    let machine: String?
     let unstoredResults: UnstoredResults
     private let bridges: Mutex<ContainerBridges>
     private let defaultTTL: UInt32
@@ -49,7 +51,7 @@ package final class HealthService: Service, ServerPart {
         targetPolicy: TargetPolicy = TargetPolicy(), scheduler: (any ProbeScheduling)? = nil,
         membership: NodeMembership? = nil, signer: Signer? = nil, defaultTTL: UInt32 = 3_600,
         isStoreCurrent: (@Sendable () -> Bool)? = nil, store: (any ExternalStore)? = nil,
-        listBridges: @escaping @Sendable () -> [ContainerBridges.Network] = { [] },
+        listBridges: @escaping @Sendable () -> [ContainerBridges.Network] = { [] }, machine: String? = nil,
         logger: Logger = Logger(label: "health") { _ in SwiftLogNoOpLogHandler() }
     ) {
         self.registry = registry
@@ -67,6 +69,7 @@ package final class HealthService: Service, ServerPart {
         self.store = store
         unstoredResults = UnstoredResults(registry.localHealth)
         self.listBridges = listBridges
+        self.machine = machine
         bridges = Mutex(ContainerBridges(list: listBridges))
         registrants = LocalRegistrants(sign: signer)
         statistics = HealthStatistics(clock: clock, logger: logger)
