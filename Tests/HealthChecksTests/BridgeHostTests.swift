@@ -1,3 +1,4 @@
+import Metrics
 import RegistryStore
 import Testing
 
@@ -24,6 +25,26 @@ struct BridgeHostTests {
         cluster.show()
         try await cluster.probe([1: .success, 3: .success], times: 4)
         #expect(try cluster[1].health().bridgeHost == .init(machine: "m1", node: "n3"))
+    }
+
+    @Test("A node that replaces a stopped home on its machine has no grace period")
+    func noGrace() async throws {
+        let cluster = try await ClusterFixture(2, bridged: [1, 2], machines: [2: "m1"])
+        cluster.show([1: .left])
+        try await cluster.sync([2])
+        try await cluster.probe([2: .refused], times: 2, among: [2])
+        #expect(try cluster.summary(at: 2) == "critical n2")
+    }
+
+    @Test("A new instance that is amended before its first examination has not changed its health")
+    func noTransition() async throws {
+        let node = try MonitorFixture()
+        await node.settle()
+        try node.register("a", [MonitorFixture.tcp])
+        try node.overwrite { $0.bridgeHost = original }
+        await node.settle()
+        let family = try #require(node.service.metrics().first { $0.name == "regdns_health_transitions_total" })
+        #expect(family.samples.allSatisfy { $0.value == 0 })
     }
 
     @Test("The machine takes its checks back from a clone that has become their home")

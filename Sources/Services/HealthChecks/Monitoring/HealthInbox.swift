@@ -7,6 +7,8 @@ import Synchronization
 final class HealthInbox: RegistryObserver {
     struct Work {
         var keys: Set<EntryKey> = []
+        /// Those of `keys` whose entry is new.
+        var created: Set<EntryKey> = []
         /// The instances for which `RunningChecks` has a new status.
         var probed: Set<EntryKey> = []
         /// The instances that changed their key together with their health state, and the state before.
@@ -22,9 +24,10 @@ final class HealthInbox: RegistryObserver {
         var drained: [Namespace: Set<DrainRecord.Target>] = [:]
         var overflows = 0
 
-        mutating func enqueue(_ key: EntryKey) {
+        mutating func enqueue(_ key: EntryKey, isNew: Bool = false) {
             if work.keys.count < maxKeys {
                 work.keys.insert(key)
+                if isNew { work.created.insert(key) }
             } else if !work.needsFullScan {
                 work.needsFullScan = true
                 overflows += 1
@@ -74,7 +77,7 @@ final class HealthInbox: RegistryObserver {
                     change.current.map(state.isRelevant) == true || change.previous.map(state.isRelevant) == true
                 guard isRelevant || change.namespace.kind == .health else { continue }
                 hasWork = true
-                state.enqueue(EntryKey(change.namespace, change.key))
+                state.enqueue(EntryKey(change.namespace, change.key), isNew: change.previous == nil)
                 // The drain of an instance records whether the instance exists.
                 guard let targets = state.drained[change.namespace] else { continue }
                 let ids = [change.previous?.identity?.id, change.current?.identity?.id]

@@ -28,6 +28,8 @@ package struct HealthMonitor {
     private var schedule = WriteSchedule()
     /// The last seen state of each instance that has health.
     private var states: [EntryKey: HealthState] = [:]
+    /// The entries that have appeared since the previous step. They may have been amended already.
+    private var created: Set<EntryKey> = []
     private var drainRecords: Set<EntryKey> = []
     /// The instances with checks in `InstanceHealth`, whichever node runs them.
     private var checked: Set<EntryKey> = []
@@ -77,6 +79,7 @@ package struct HealthMonitor {
         let work = service.inbox.take()
         let now = service.clock.now
         var keys = work.keys.union(schedule.takeDue(now: now.monotonic))
+        created = work.created
         urgent.formUnion(work.probed)
         keys.formUnion(work.probed)
         // `recordState` follows keys, so it cannot see these transitions.
@@ -254,7 +257,7 @@ package struct HealthMonitor {
         service.statistics.moveInstance(from: previous, to: current)
         guard let entry, hasLoaded, previous ?? .passing != current ?? .passing else { return }
         // A new instance has no earlier state. An existing one without health counts as passing.
-        guard previous != nil || entry.modRevision != entry.createRevision else { return }
+        guard previous != nil || entry.modRevision != entry.createRevision && !created.contains(key) else { return }
         service.statistics.recordTransition(of: entry, from: previous ?? .passing, to: current ?? .passing)
     }
 

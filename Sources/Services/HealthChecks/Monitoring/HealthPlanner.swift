@@ -91,7 +91,9 @@ struct HealthPlanner: Sendable {
             let isInherited: Bool = mayBeContested && role == .takingOver && decision.movesTo == nil
             let isolation: Isolation? =
                 mayBeContested ? view.isolation ?? (decision.lacksReplies ? .partial : nil) : nil
-            health.grace = decision.havePassed ? nil : health.grace ?? gracePeriod(takingOver: health)
+            // A node on the same machine reaches whatever the stopped one did, so it need not wait for that one.
+            let endsGrace: Bool = decision.havePassed || reclaims(health)
+            health.grace = endsGrace ? nil : health.grace ?? gracePeriod(takingOver: health)
             let reason: String? = role == .takingOver ? moveReason(from: health.node, decision) : nil
             let isHome: Bool = isHome(of: health)
             health.bridgeHost = bridgeHost(of: health, isOnOwnBridge: decision.isOnOwnBridge)
