@@ -278,6 +278,21 @@ struct ReplicatorTests {
         for node in 0..<2 { for id in ["left", "right", "both"] { #expect(net.shows(id, at: node)) } }
     }
 
+    @Test("A node knows when a peer has its writes, also while their registries differ", arguments: [false, true])
+    func sharedWrites(isBusy: Bool) throws {
+        let net = try ReplicatorCluster(count: 2)
+        try net.run(milliseconds: 500)
+        for number in 0..<2_000 { try net.put("burst\(number)", at: 0) }
+        let head = net[0].replicator.ownHead
+        var writes = 0
+        let waited = try net.run(atMost: 3_000) {
+            writes += 1
+            if isBusy { try? net.put("other\(writes)", at: 1) }
+            return !net[0].replicator.awaitsPeer(upTo: head)
+        }
+        #expect(waited != nil && (0..<2_000).allSatisfy { net.shows("burst\($0)", at: 1) })
+    }
+
     @Test("A node that left does not expire other nodes' leases, and syncs before becoming ready again")
     func comesBack() throws {
         let net = try ReplicatorCluster(count: 3)

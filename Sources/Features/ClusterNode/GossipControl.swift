@@ -58,7 +58,10 @@ package struct GossipControl: ClusterControl {
             isMember: wasMember || !joined.isEmpty)
     }
 
-    package func leave() async throws(ClusterError) { try await service.leave() }
+    package func leave() async throws(ClusterError) {
+        await service.flushWrites()
+        try await service.leave()
+    }
 
     package func forceLeave(_ name: String) async throws(ClusterError) {
         guard service.phase == .joined else { throw .left }

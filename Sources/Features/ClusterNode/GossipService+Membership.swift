@@ -34,6 +34,12 @@ extension GossipService {
         } while (try? await Task.sleep(for: Self.pause)) != nil
     }
 
+    /// Gives peers time to receive the writes that only this node has, because it may never return.
+    func flushWrites() async {
+        guard await !replication.flush(within: Self.flushTime) else { return }
+        logger.warning("no peer has confirmed this node's latest writes; they may be missing until it rejoins")
+    }
+
     /// Announces that this node is leaving. The node continues to serve, standalone.
     package func leave() async throws(ClusterError) {
         try membership.move(from: .joined, to: .leaving)

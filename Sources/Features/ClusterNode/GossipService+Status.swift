@@ -8,7 +8,7 @@ package import Settings
 
 /// Reports the cluster's status and metrics. Replication has its own part, `ReplicationPart`.
 extension GossipService: ServerPart {
-    package var shutdownTime: Duration { Self.leaveTime }
+    package var shutdownTime: Duration { Self.flushTime + Self.leaveTime }
 
     /// The node is ready once it has the data that existed when it joined. Later departures of other nodes do not make
     /// it unready, but finding that they run without it does.

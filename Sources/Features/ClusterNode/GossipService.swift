@@ -39,6 +39,8 @@ package final class GossipService: Service {
     package static let pause: Duration = .seconds(1)
     /// The maximum time that leaving the cluster may take.
     static let leaveTime: Duration = .seconds(8)
+    /// How long a node waits before that for a peer to receive its latest writes.
+    static let flushTime: Duration = .seconds(3)
 
     package let node: GossipNode
     package let configuration: ClusterConfiguration
@@ -146,7 +148,12 @@ package final class GossipService: Service {
     package func run() async throws {
         joinContinuation.yield()
         do {
-            try await serve()
+            try await withThrowingDiscardingTaskGroup { group in
+                group.addTask { await self.replication.run(on: self.node) }
+                try await serve()
+                await flushWrites()
+                group.cancelAll()
+            }
         } catch {
             // Shut down without leaving. After a name conflict, peers would attribute the leave to the other node.
             await node.shutdown()
@@ -169,7 +176,6 @@ package final class GossipService: Service {
                 group.addTask { await self.followEvents { update.yield() } }
                 group.addTask { await self.monitorMembers { update.yield() } }
                 group.addTask { await self.updateNodeMembership(on: updates) }
-                group.addTask { await self.replication.run(on: self.node) }
                 group.addTask { await self.followAddress() }
                 group.addTask { await self.followEpochs() }
                 group.addTask { await self.openDNS() }

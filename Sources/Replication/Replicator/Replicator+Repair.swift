@@ -8,6 +8,8 @@ struct RepairState: Sendable {
     var nextDigest: Int64 = .min
     /// When this node was last in sync with each peer.
     var agreedAt: [String: Int64] = [:]
+    /// The sequence number up to which a peer's digest has shown all of this process's operations.
+    var sharedHead: UInt64 = 0
     /// When a long (per-origin) digest was last sent to each peer.
     var longDigestSentAt: [String: Int64] = [:]
     /// The peers that have operations this node lacks, with their digests, oldest first.
@@ -83,9 +85,18 @@ extension Replicator {
 
     // MARK: Digests
 
+    /// The sequence number of this process's latest operation.
+    var ownHead: UInt64 { registry.context().origins[registry.origin]?.head ?? 0 }
+
+    /// Returns whether this node has peers, and none has confirmed this process's operations up to `head`.
+    func awaitsPeer(upTo head: UInt64) -> Bool { !peers.isEmpty && repair.sharedHead < head }
+
     mutating func handle(_ digest: DigestFrame, from peer: String) {
         clocks.recordSample(from: peer, sentUnix: digest.clock, now: now)
+        // Read this first, because a client can write after the comparison.
+        let head: UInt64 = ownHead
         if registry.agrees(with: digest.summary) {
+            repair.sharedHead = head
             repair.agreedAt[peer] = now.monotonic
             repair.diverged[peer] = nil
             return
@@ -94,6 +105,9 @@ extension Replicator {
         // Send digests more often, to make up for lost packets in the exchange that follows.
         speedUpDigests()
         guard let rows = digest.origins else { return sendLongDigest(to: peer) }
+        if let own = rows.first(where: { $0.origin == registry.origin }), own.missing == 0 {
+            repair.sharedHead = max(repair.sharedHead, min(own.head, head))
+        }
         let peerDigest = ReplicaDigest(summary: digest.summary, origins: rows)
         let context = registry.context()
         switch registry.compare(with: peerDigest) {

@@ -318,8 +318,22 @@ package final class ReplicationService: GossipApplication {
 
     // MARK: Control
 
-    /// Hands this node's leases over to its successor. Call this before the gossip node leaves.
-    package func leave(on node: GossipNode) { step([.leaving], node) }
+    /// Waits until a peer has all writes that this node has made so far, or no peer is left. `run` must be running.
+    ///
+    /// - Returns: False if that did not happen in time.
+    package func flush(within limit: Duration) async -> Bool {
+        let (head, deadline) = (state.withLock { $0.replicator.ownHead }, ContinuousClock.now + limit)
+        while state.withLock({ $0.replicator.awaitsPeer(upTo: head) }) {
+            guard ContinuousClock.now < deadline, (try? await Task.sleep(for: Self.tickInterval)) != nil else {
+                return false
+            }
+        }
+        return true
+    }
+
+    /// Announces the latest changes, and hands this node's leases over to its successor. Call this before the gossip
+    /// node leaves.
+    package func leave(on node: GossipNode) { step([.tick, .leaving], node) }
 
     /// Reports that the gossip node has left. The service has no peers until `returned` is called.
     package func left(_ node: GossipNode) {
