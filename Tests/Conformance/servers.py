@@ -91,6 +91,11 @@ class Server:
     def kill(self):
         self.stop(signal.SIGKILL)
 
+    def freeze(self):
+        """Sends SIGSTOP and waits for every thread. On a busy machine, some still serve requests after the signal."""
+        self.process.send_signal(signal.SIGSTOP)
+        os.waitid(os.P_PID, self.process.pid, os.WSTOPPED)
+
     def reload(self):
         self.process.send_signal(signal.SIGHUP)
 

@@ -3,10 +3,15 @@
 import shutil
 import signal
 
-from servers import Server, wait_for
+from servers import Server, enter_private_network, wait_for
 from support import HealthTest
 
 CHECK = {"type": "http", "interval": "1s"}
+
+
+def setUpModule():
+    # Nodes restart at their gossip port, which another test could take meanwhile.
+    enter_private_network()
 
 
 def register(server, name, address="10.1.0.1"):
@@ -31,7 +36,7 @@ class CloneTest(HealthTest):
     def copy(self):
         """Returns a node with a snapshot of the original's data directory, not yet started."""
         directory = self.directory()
-        self.original.process.send_signal(signal.SIGSTOP)
+        self.original.freeze()
         shutil.copytree(self.original.directory / "data", directory / "data")
         self.original.process.send_signal(signal.SIGCONT)
         flags = ["--gossip", "127.0.0.1:0", "--gossip-profile", "local", "--join", self.peer.gossip]
@@ -149,7 +154,7 @@ class CloneTest(HealthTest):
         clone = self.copy()
         self.change_services()
         for node in (self.peer, self.original):
-            node.process.send_signal(signal.SIGSTOP)
+            node.freeze()
         clone.start("--join-timeout", "1s")
         self.wait_for_agents(clone, web=["copy"], retired=["copy"], moved=["copy"])
         for node in (self.peer, self.original):

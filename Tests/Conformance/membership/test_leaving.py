@@ -1,7 +1,6 @@
 """Nodes that leave the cluster for good immediately after a write."""
 
 import os
-import signal
 
 from nodes import NodesTest
 from servers import enter_private_network, wait_for
@@ -38,7 +37,7 @@ class LeavingTest(NodesTest):
 
     def test_a_node_warns_if_no_peer_takes_its_last_writes(self):
         staying, leaving = self.pair()
-        staying.process.send_signal(signal.SIGSTOP)
+        staying.freeze()
         leaving.register("small", "10.0.0.1:80", lease="never")
         leaving.stop()
         wait_for(lambda: WARNING in leaving.log(), "n2 warns")

@@ -21,7 +21,7 @@ class PauseTest(ServerTest):
         for name, node in owners.items():
             node.register(name, "10.0.0.1:80", instance_id=name, ttl=10)
         wait_for(lambda: all(node.instance(name) for node in nodes for name in owners), "they have arrived")
-        paused.process.send_signal(signal.SIGSTOP)
+        paused.freeze()
         waiting = [self.send(paused, "PUT", f"/api/v1/instances/{name}/heartbeat") for name in ("own", "foreign")]
         other.call("PUT", "/api/v1/instances/forwarded/heartbeat")
         wait_for(lambda: not any(other.instance(name) for name in owners), "they have expired", 90)
