@@ -36,6 +36,8 @@ while [ ! -s "$work/child" ]; do sleep 0.02; done
 kill -TERM $!
 wait $! 2>/dev/null
 check 'a signal' $((128 + 15)) $?
+nohup scripts/limit.sh 20 bash -c "$program kill -HUP \$\$" "$work/child" </dev/null &>/dev/null
+check 'SIGHUP within a run under nohup' $((128 + 1)) $?
 
 [ $# -eq 0 ] || echo "$passed $failed 0" >"$1"
 echo "$passed passed, $failed failed"

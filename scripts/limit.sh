@@ -16,8 +16,8 @@ for name in INT TERM HUP; do
     # shellcheck disable=SC2064 # the name of now
     trap "signal=$name" "$name"
 done
-# In the background a shell lets its commands ignore INT.
-setsid env --default-signal=INT,QUIT "$@" </dev/null &
+# A shell makes background commands ignore INT and QUIT, and nohup adds HUP. Tests send all three.
+setsid env --default-signal=INT,QUIT,HUP "$@" </dev/null &
 session=$!
 await_silence() {
     local size last=0 silent=0
