@@ -29,6 +29,12 @@ def wait_for(condition, what, seconds=20):
     return value
 
 
+def freeze(process):
+    """Sends SIGSTOP and waits for every thread. On a busy machine, some still serve requests after the signal."""
+    process.send_signal(signal.SIGSTOP)
+    os.waitid(os.P_PID, process.pid, os.WSTOPPED)
+
+
 def enter_private_network():
     """Moves this process into its own network and mount namespaces, where all of 10.77.0.0/24 is local.
 
@@ -92,9 +98,7 @@ class Server:
         self.stop(signal.SIGKILL)
 
     def freeze(self):
-        """Sends SIGSTOP and waits for every thread. On a busy machine, some still serve requests after the signal."""
-        self.process.send_signal(signal.SIGSTOP)
-        os.waitid(os.P_PID, self.process.pid, os.WSTOPPED)
+        freeze(self.process)
 
     def reload(self):
         self.process.send_signal(signal.SIGHUP)

@@ -127,7 +127,7 @@ class IncompleteNode(TransferTest):
         secondary.start(node.dns, stray.dns)
         secondary.wait_until_equal(node)
         wait_for(lambda: node.metric("regdns_notify_pending") == 0, "the probe that follows a change is over")
-        node.process.send_signal(signal.SIGSTOP)
+        node.freeze()
         self.addCleanup(node.process.send_signal, signal.SIGCONT)
         stray.register("wrong", "10.6.6.6:80", lease="never")
         # An IXFR request moves the serial a day ahead of the clock.

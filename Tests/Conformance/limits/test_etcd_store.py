@@ -1,6 +1,5 @@
 """The limits that apply only with `--store etcd`."""
 
-import signal
 import subprocess
 import time
 
@@ -8,7 +7,7 @@ import dns.rcode
 import dns.update
 from authoritative.updates import UpdateTest, exchange, resolve
 from resolver.support import unused_port
-from servers import DOMAIN
+from servers import DOMAIN, freeze
 
 
 class EtcdStore(UpdateTest):
@@ -33,7 +32,7 @@ class EtcdStore(UpdateTest):
     def test_a_consistent_read_waits_for_2_seconds(self):
         self.node.call("PUT", "/v1/kv/a", "1")
         self.node.call("GET", "/v1/kv/a?consistent")
-        self.etcd.send_signal(signal.SIGSTOP)
+        freeze(self.etcd)
         start = time.monotonic()
         self.assertEqual(self.node.request("GET", "/v1/kv/a?consistent")[0], 503)
         self.assertTrue(1.9 < time.monotonic() - start < 4.5, time.monotonic() - start)

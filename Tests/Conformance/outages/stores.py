@@ -11,7 +11,7 @@ import urllib.parse
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
-from servers import ServerTest, wait_for
+from servers import ServerTest, freeze, wait_for
 
 GUIDE = Path(__file__).resolve().parents[3] / "docs/guides/external-stores.md"
 # Each node reaches the store at its own address, so that one can be cut off alone.
@@ -104,7 +104,7 @@ class StoreTest(ServerTest):
 
     @contextmanager
     def hung_store(self):
-        self.store.send_signal(signal.SIGSTOP)
+        freeze(self.store)
         try:
             yield
         finally:

@@ -25,7 +25,7 @@ class RestartCases:
             second.kill()
             relaunch(second)
             self.wait_for_leases()
-            first.process.send_signal(signal.SIGSTOP)
+            first.freeze()
         wait_for(lambda: second.metric("regdns_store_connects_total"), "the restarted node is back")
         deadline = time.monotonic() + 1.5
         while time.monotonic() < deadline:
@@ -92,7 +92,7 @@ class RedisTest(RestartCases, stores.Redis):
         self.store.kill()
         second.kill()
         self.wait_for_leases()
-        first.process.send_signal(signal.SIGSTOP)
+        first.freeze()
         self.spawn(*self.store.args, "--dir", directory)
         wait_for(lambda: self.redis("ping") == "PONG", "Redis responds")
         relaunch(second)

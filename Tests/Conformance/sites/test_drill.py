@@ -1,6 +1,5 @@
 """Two sites of three nodes, with 50 ms of delay between them. Each node is frozen, killed and restarted in turn."""
 
-import signal
 import time
 
 from linked import SiteTest, add, following, peer, policy, report, result
@@ -46,7 +45,7 @@ class Drill(SiteTest):
             for index, node in enumerate(site):
                 writer = west[index - 1]
                 readers = [other for other in east if other is not node]
-                node.process.send_signal(signal.SIGSTOP)
+                node.freeze()
                 self.move(writer, readers)
                 node.kill()
                 self.move(writer, readers)
