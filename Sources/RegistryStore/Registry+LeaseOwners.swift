@@ -125,6 +125,23 @@ extension Registry {
         locked { $0.core.leases.endPreserving(ownedBy: ownerNode) }
     }
 
+    /// Notifies the observers of the leases that have gained or lost the preserved mark since the last call. A
+    /// heartbeat only clears the mark, so that it stays cheap.
+    package func publishPreservedLeases() {
+        let slots: [UInt32] = locked { $0.core.leases.preserved.takeChanged() }
+        for start in stride(from: 0, to: slots.count, by: Self.expiriesPerHold) {
+            locked { state in
+                for slot in slots[start...].prefix(Self.expiriesPerHold) {
+                    let entries: [Entry] = Array(state.core.leases.attached(slot).entries)
+                    for observer in state.observers {
+                        observer.registryDidMark(entries, preserved: deadlines.isPreserved(slot))
+                    }
+                }
+            }
+            state.yieldToWaiters()
+        }
+    }
+
     /// Like `dueLeases`, for leases that another node owns. Leases that it no longer owns are omitted.
     package func describe(_ ids: [LeaseID], ownedBy ownerNode: String) -> [DueLease] {
         locked { $0.core.describe(ids, ownedBy: ownerNode) }

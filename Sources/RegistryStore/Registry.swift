@@ -17,6 +17,8 @@ package protocol RegistryObserver: AnyObject, Sendable {
     /// Takes entries that were replaced by copies with a newer version. Nothing that clients see has changed, and the
     /// revision stays. Observers that hold on to entries can release the old ones.
     func registryDidRestamp(_ changes: [Change])
+    /// Takes entries whose leases this node has started or stopped to preserve. That is not a change of the store.
+    func registryDidMark(_ entries: [Entry], preserved isPreserved: Bool)
     /// Called in a mirror before this node asks the external store to delete an entry, which may then fail.
     func registryWillDelete(_ entry: Entry)
 }
@@ -25,6 +27,7 @@ extension RegistryObserver {
     package var readsContent: Bool { true }
     package func finishLongBatch() {}
     package func registryDidRestamp(_ changes: [Change]) {}
+    package func registryDidMark(_ entries: [Entry], preserved isPreserved: Bool) {}
     package func registryWillDelete(_ entry: Entry) {}
 }
 

@@ -34,7 +34,8 @@ import Testing
         try server.set("db", 1, .critical)
         try server.set("db", 2, priority: 20)
         try server.set("db", 3, status: "STARTING", priority: 1)
-        #expect(routing("db") == [.failingOpen, .standby(priority: 20, active: 10), .omitted])
+        try server.set("db", 4, .critical, priority: 20)
+        #expect(routing("db") == [.standby(priority: 10, active: 20), .returned, .omitted, .failingOpen])
     }
 
     @Test func comparesPrioritiesOnlyBelowOneName() throws {

@@ -72,21 +72,25 @@ struct LocalityTests {
         func numbers(for zone: Int) -> [Int] {
             let registered = instances.filter { $1.end ?? .max > now }
             let isOpen = registered.values.count { !$0.isCritical } * 100 < failOpen * registered.count
-            var healthy = registered.filter { isOpen || !$1.isCritical }
+            var served = registered.filter { isOpen || !$1.isCritical }
+            let healthy = served.filter { !$1.isCritical }
+            var deciding = healthy.isEmpty ? served : healthy
             var all = instances.filter { $1.end ?? .max > now - 600 }
-            if failover, let best = healthy.values.map(\.priority).min() {
-                healthy = healthy.filter { $1.priority == best }
+            if failover, let best = deciding.values.map(\.priority).min() {
+                served = served.filter { $1.priority == best }
+                deciding = deciding.filter { $1.priority == best }
                 all = all.filter { $1.priority == best }
             }
-            guard let client = zones[zone] else { return healthy.keys.sorted() }
+            guard let client = zones[zone] else { return served.keys.sorted() }
+            let unlocated = deciding.values.count { zones[$0.zone] == nil }
             let areas: [(Instance) -> Bool] = [{ $0.zone == zone }, { zones[$0.zone]?.region == client.region }]
             for isNear in areas {
-                let near = healthy.filter { isNear($1) }
-                if !near.isEmpty, near.count * 100 >= minLocal * all.values.count(where: isNear) {
-                    return near.keys.sorted()
+                let near = deciding.values.count(where: isNear)
+                if near > 0, near * 100 >= minLocal * (all.values.count(where: isNear) + unlocated) {
+                    return served.filter { isNear($1) }.keys.sorted()
                 }
             }
-            return healthy.keys.sorted()
+            return served.keys.sorted()
         }
     }
 
@@ -173,6 +177,17 @@ struct LocalityTests {
         #expect(try server.numbers(for: 2).count == 5)
         try server.place(7, in: 0, .critical)
         #expect(try server.numbers(for: 0) == [8, 4_007, 8_007])
+    }
+
+    @Test func failingInstancesDoNotMakeAZoneOfALargeServiceEligible() throws {
+        let server = try ViewHarness.located()
+        for number in 0..<9_000 { try server.place(number, in: 0, .critical) }
+        try server.place(9_000, in: 2)
+        try server.place(9_001, in: 3)
+        try server.store(policy: #"{"prefer_local":true,"fail_open":50}"#)
+        #expect(try server.numbers(for: 2) == [9_000])
+        // The client's region has no healthy instance, so it gets a sample of all.
+        #expect(try server.numbers(for: 0).count > 1_000)
     }
 
     @Test func zoneNames() throws {

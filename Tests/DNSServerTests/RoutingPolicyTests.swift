@@ -119,7 +119,7 @@ import Testing
         #expect(try server.sendQuery(name, .a, tcp: true).numbers.count == 5)
     }
 
-    @Test func appliesInTheOrderFailOpenFailoverWeightsLimit() throws {
+    @Test func failoverChoosesBeforeFailOpenWeightsAndTheLimitApply() throws {
         let server = try ViewHarness()
         try server.setPolicy("web", #"{"fail_open":50,"failover":true,"weighted":true,"max_answers":1}"#)
         try server.set("web", 1, .passing, weight: 1, priority: 1)
@@ -128,9 +128,12 @@ import Testing
         #expect(try server.numbers("web") == [1])
         try server.set("web", 1, .critical, weight: 1, priority: 1)
         #expect(try server.numbers("web") == [2])
-        // Failing open restores the best priority before failover looks at it.
         try server.set("web", 2, .critical, weight: 60_000, priority: 2)
+        #expect(try server.numbers("web") == [3])
+        // Without a healthy instance, failover chooses among the failing ones.
+        try server.set("web", 3, .critical, weight: 60_000)
         #expect(try server.numbers("web") == [1])
+        try server.set("web", 3, .passing, weight: 60_000)
         try server.setPolicy("web", #"{"failover":true}"#)
         try server.set("web", 4, priority: 11)
         // Priority 0 means the default of 10.

@@ -28,6 +28,8 @@ struct ExportedInstance: Equatable, Sendable {
     let isMail: Bool
     /// Whether the service's policy returns only the best priority.
     var hasFailover: Bool = false
+    /// Whether its lease has expired, and the exporting node preserves it. Followers up to 0.4.0 ignore that.
+    var isPreserved: Bool = false
     /// See `ExportDetails`.
     var details: [UInt8]?
 
@@ -38,7 +40,8 @@ struct ExportedInstance: Equatable, Sendable {
         let entry = Entry(
             detached: registration, value: details, created: known?.entry.createRevision ?? now,
             modified: max(now, (known?.entry.modRevision ?? 0) + 1))
-        let new = SiteCopy.Instance(entry: entry, subdomains: subdomains, hasFailover: hasFailover)
+        let new = SiteCopy.Instance(
+            entry: isPreserved ? entry.preserved() : entry, subdomains: subdomains, hasFailover: hasFailover)
         return known.flatMap { $0.hasSameContent(as: new) ? $0 : nil } ?? new
     }
 
@@ -70,6 +73,7 @@ struct ExportedInstance: Equatable, Sendable {
         if !text.isEmpty { json.member("text", text) }
         if isMail { json.member("mail", json: .bool(true)) }
         if hasFailover { json.member("failover", json: .bool(true)) }
+        if isPreserved { json.member("preserved", json: .bool(true)) }
         guard let details else { return }
         json.name("consul")
         json.verbatim(details)
@@ -110,6 +114,7 @@ extension ExportedInstance {
             subdomains: subdomains,
             tags: json.strings("tags"), text: json.text("text"), isMail: json.member("mail")?.boolValue == true,
             hasFailover: json.member("failover")?.boolValue == true,
+            isPreserved: json.member("preserved")?.boolValue == true,
             // The slice drops the buffer's spare capacity.
             details: json.member("consul").map { [] + $0.serialized()[...] })
     }

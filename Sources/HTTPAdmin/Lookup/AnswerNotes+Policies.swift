@@ -36,8 +36,10 @@ extension AnswerNotes {
         let ranked = zip(members, candidates).map {
             (member: $0, candidate: $1, tier: selection.tier(of: $1, in: area))
         }
-        if selection.policy.prefersLocal, members.contains(where: { !$0.entry.isAnswered }) {
-            note(.policy, "The service is failing open, so prefer-local counts its critical instances as healthy.")
+        if selection.condition != .healthy, selection.condition != .absent {
+            note(.policy, "No instance is healthy, so the policy chooses among the \(selection.condition) ones.")
+        } else if candidates.contains(where: { $0.condition != .healthy }) {
+            note(.policy, "The policy chooses among the healthy instances. Others are returned only beside those.")
         }
         // The notes have a limit, so the best come first.
         for (member, candidate, tier) in ranked.sorted(by: { $0.tier < $1.tier }) {
@@ -45,11 +47,16 @@ extension AnswerNotes {
             switch tier {
             case .selected: if selection.policy.prefersLocal { setPlacement(place, of: member) }
             case .otherZone, .otherRegion:
-                omit([member], but: []) { _ in "\(place), and \(area) has enough healthy instances (prefer-local)" }
+                omit([member], but: []) { _ in
+                    "\(place), and \(area) has enough \(selection.condition) instances (prefer-local)"
+                }
             case .standby(let priority, let active):
                 omit([member], but: []) { _ in
-                    "its priority \(priority) is a fallback for priority \(active), "
-                        + "which has instances that resolve (failover)"
+                    active < priority
+                        ? "its priority \(priority) is a fallback for priority \(active), "
+                            + "which has instances that resolve (failover)"
+                        : "its priority \(priority) has no \(selection.condition) instance, "
+                            + "and priority \(active) has one (failover)"
                 }
             }
         }
@@ -68,12 +75,21 @@ extension AnswerNotes {
         for area in InstanceSelection.Area.around(client) {
             let census: InstanceSelection.Census = selection.census(of: area)
             let priority: String = selection.activePriority.map { " with priority \($0)" } ?? ""
-            let count: String = "Healthy\(family) instances\(priority) in \(area): \(census.healthy) of \(census.total)"
+            let kind: String =
+                selection.condition == .failing
+                ? "Failing" : selection.condition == .preserved ? "Preserved" : "Healthy"
+            var count: String = "\(kind)\(family) instances\(priority) in \(area): \(census.eligible) of "
+            if selection.policy.minLocalPercent != nil, census.unlocated > 0 {
+                count += "\(census.total + census.unlocated), counting \(census.unlocated) without a zone"
+            } else {
+                count += "\(census.total)"
+            }
+            if census.weightless > 0 { count += ", not counting \(census.weightless) with weight 0" }
             guard area != chosen else { return note(.policy, "\(count), so it is selected.") }
             if census.hasRecords, let percent = selection.policy.minLocalPercent {
                 note(.policy, "\(count), which is less than \(percent) % (min-local).")
             } else {
-                note(.policy, count + (census.healthy > 0 ? ", but none has records of this type." : "."))
+                note(.policy, count + (census.eligible > 0 ? ", but none has records of this type." : "."))
             }
         }
         note(.policy, "The instances of all localities are selected.")

@@ -33,6 +33,10 @@ struct HealthReasons {
                 let text = "\(notes.label(entry)) is included only because its service is failing open."
                 result.append(AnswerReason(.policy, text, entry: entry))
             }
+            if entry.isPreserved {
+                let text = "The lease of \(notes.label(entry)) has expired, and this node preserves it."
+                result.append(AnswerReason(.health, text, entry: entry))
+            }
             result += sentences(about: entry).map { AnswerReason(.health, $0, entry: entry) }
             if let service = view.entryNames.service(of: entry), !services.contains(service) {
                 services.append(service)
@@ -64,6 +68,10 @@ struct HealthReasons {
     private func failOpenReason(_ service: ServiceKey) -> AnswerReason? {
         guard let state = view.read({ $0.failOpenState(of: service) }), state.eligible > 0 else { return nil }
         let counts = "\(state.healthy) of \(state.eligible) eligible instances are healthy"
+        if state.isBelowThreshold, !state.isOpen {
+            return AnswerReason(
+                .policy, "\(service.name) is not failing open: \(counts), but the preserved ones come first.")
+        }
         let text =
             state.isOpen
             ? "\(service.name) is failing open: \(counts), fewer than \(state.percent) %. Failed checks are ignored, "

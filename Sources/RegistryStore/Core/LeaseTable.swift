@@ -37,9 +37,7 @@ struct LeaseTable {
     let maxSlots: Int
     /// The number of leases that this node owns, including suspended ones.
     private(set) var ownCount = 0
-    /// The slots of expired, preserved leases: those that this node owns, and those whose owner has failed.
-    private var preservedLocalSlots: Set<UInt32> = []
-    private var preservedRemoteSlots: Set<UInt32> = []
+    var preserved = PreservedSlots()
     /// The IDs of granted leases that have changed and need to be persisted. Nil if persistence is off.
     var touched: Set<Int64>?
 
@@ -295,9 +293,8 @@ struct LeaseTable {
 
     private mutating func setDeadline(_ slot: UInt32, _ value: Int64) {
         if deadlines.preservedCount > 0 {
-            preservedLocalSlots.remove(slot)
-            preservedRemoteSlots.remove(slot)
-            deadlines.preservedCount = preservedLocalSlots.count + preservedRemoteSlots.count
+            preserved.remove(slot)
+            deadlines.preservedCount = preserved.count
         }
         deadlines.set(slot, value)
     }
@@ -307,31 +304,31 @@ struct LeaseTable {
         let used = ids.indices.filter { ids[$0] != 0 }.map { UInt32($0) }
         if used.count(where: { isOwnedLocally($0) }) != ownCount { return "the number of own leases is wrong" }
         if used.count(where: { isShared($0) }) != tenants.total { return "the number of granted leases is wrong" }
-        let preserved = used.filter { deadlines.isPreserved($0) }
+        let marked = used.filter { deadlines.isPreserved($0) }
         let isSame =
-            Set(preserved.filter { isOwnedLocally($0) }) == preservedLocalSlots
-            && Set(preserved.filter { !isOwnedLocally($0) }) == preservedRemoteSlots
-            && preserved.count == deadlines.preservedCount
+            Set(marked.filter { isOwnedLocally($0) }) == preserved.local
+            && Set(marked.filter { !isOwnedLocally($0) }) == preserved.remote
+            && marked.count == deadlines.preservedCount
         return isSame ? nil : "the preserved leases are not those that are marked"
     }
 
     // MARK: Preserved leases
 
     /// The number of preserved leases that this node owns.
-    var ownPreservedCount: Int { preservedLocalSlots.count }
+    var ownPreservedCount: Int { preserved.local.count }
 
     /// Marks an expired lease as preserved until it is restarted, released or changes owner. The caller must schedule
     /// the next check.
     mutating func preserve(_ slot: UInt32) {
         setDeadline(slot, LeaseDeadlines.expiredAndPreserved)
-        if isOwnedLocally(slot) { preservedLocalSlots.insert(slot) } else { preservedRemoteSlots.insert(slot) }
-        deadlines.preservedCount = preservedLocalSlots.count + preservedRemoteSlots.count
+        preserved.insert(slot, isLocal: isOwnedLocally(slot))
+        deadlines.preservedCount = preserved.count
     }
 
     /// Clears the preserved mark from another node's leases, because this node no longer knows whether they have
     /// expired.
     mutating func endPreserving(ownedBy ownerNode: String) {
-        for slot in preservedRemoteSlots where ByteOrder.same(ownerNodeName(slot), ownerNode) { markRemote(slot) }
+        for slot in preserved.remote where ByteOrder.same(ownerNodeName(slot), ownerNode) { markRemote(slot) }
     }
 
     /// Returns the names of the nodes that own the leases in a range of slots.
@@ -361,7 +358,7 @@ struct LeaseTable {
         copy.wheel = LeaseWheel()
         copy.free = Deque()
         (copy.slotsByID, copy.ownerVersions, copy.heartbeats) = ([:], [:], [:])
-        (copy.preservedLocalSlots, copy.preservedRemoteSlots) = ([], [])
+        copy.preserved = PreservedSlots()
         return copy
     }
 

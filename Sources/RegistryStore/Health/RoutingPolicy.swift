@@ -1,8 +1,8 @@
 package import JSON
 
-/// Selects and orders the instances of a service in DNS responses. The options apply in the order of declaration.
+/// Selects and orders the instances of a service in DNS responses. `InstanceSelection` combines the options.
 package struct RoutingPolicy: Hashable, Sendable {
-    /// The sites to try, in order, for a name that has no healthy instance here.
+    /// The sites to try, in order, for a name that has no healthy instance here, or that is failing open.
     package var failoverSites: [String] = []
     /// Failed checks are ignored while fewer than this percentage of the instances are healthy.
     package var failOpenPercent: Int?

@@ -51,8 +51,9 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
         static let instance: UInt32 = 8
         /// The weight is 1, which is Consul's default, and needs no `PlainRegistration`.
         static let unitWeight: UInt32 = 16
+        static let preserved: UInt32 = 32
         /// The number of bits that the flags occupy.
-        static let bits: UInt32 = 5
+        static let bits: UInt32 = 6
     }
     /// The number of bits of `putCount` that are stored in `time`.
     private static let lowerBits: Int64 = 16
@@ -67,7 +68,7 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
     init(
         in namespaceBox: NamespaceBox, key: [UInt8], content: Content, storedValue: [UInt8]?, lease: LeaseID?,
         deadlineSlot: UInt32, version: Version, createRevision: Int64, modRevision: Int64, putCount: Int64,
-        registeredAt: Int64, derivedIdentity: InstanceIdentity? = nil
+        registeredAt: Int64, derivedIdentity: InstanceIdentity? = nil, isPreserved: Bool = false
     ) {
         self.namespaceBox = namespaceBox
         self.key = key
@@ -80,6 +81,7 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
         self.modRevision = modRevision
         var flags: UInt32
         (time, flags) = Self.pack(registeredAt, putCount)
+        if isPreserved { flags |= Flag.preserved }
         var instance: InstanceRecord?
         var address = PackedAddress.absent
         var overflow: PlainRegistration?
@@ -165,6 +167,18 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
             version: version, createRevision: revisions.created, modRevision: revisions.modified,
             putCount: revisions.puts, registeredAt: registeredAt, derivedIdentity: derivedIdentity)
     }
+
+    /// Returns a copy for which `isPreserved` is true. It must not be stored.
+    package func preserved() -> Entry {
+        Entry(
+            in: namespaceBox, key: key, content: content, storedValue: storedValue, lease: lease,
+            deadlineSlot: deadlineSlot, version: version, createRevision: createRevision, modRevision: modRevision,
+            putCount: putCount, registeredAt: registeredAt, derivedIdentity: derivedIdentity, isPreserved: true)
+    }
+
+    /// Whether the entry's lease has expired but is preserved. The store's own entries never show that; see
+    /// `RegistryObserver.registryDidMark`.
+    package var isPreserved: Bool { flags & Flag.preserved != 0 }
 
     package var namespace: Namespace { namespaceBox.namespace }
 

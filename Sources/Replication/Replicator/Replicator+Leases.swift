@@ -7,6 +7,7 @@ extension Replicator {
 
     /// Passes new heartbeats, a timer tick and the overdue leases to the lease manager.
     mutating func tickLeases() {
+        defer { registry.publishPreservedLeases() }
         let heartbeats = registry.takeHeartbeats()
         if !heartbeats.isEmpty { feed(.heartbeats(heartbeats)) }
         holdLeasesWhileJoining()

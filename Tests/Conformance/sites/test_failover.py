@@ -53,10 +53,36 @@ class Failover(SiteTest):
             until(east, "web", expected)
             self.expect(east, NAMES, expected)
         other = add(east, "10.1.0.2")
-        self.expect(east, "web", "10.1.0.1 10.1.0.2")
-        self.expect(east, "web.v1", "10.2.0.2")
+        for percent, expected in ((100, "10.2.0.2"), (50, "10.1.0.2")):
+            policy(east, "west", fail_open=percent)
+            self.expect(east, "web _web._tcp web.service.consul.", expected)
+            self.expect(east, "web.v1", "10.2.0.2")
         report(east, other, "critical")
         self.expect(east, "web", "10.2.0.2")
+
+    def test_below_the_threshold_a_name_without_a_healthy_site_fails_open(self):
+        east, west = self.east_and_west()
+        add(east, "10.1.0.1")
+        report(east, add(east, "10.1.0.2"), "critical")
+        policy(east, "west", fail_open=60)
+        self.expect(east, "web", "10.2.0.1")
+        self.assertIn("below the fail-open threshold", east.table("lookup", "web.skydns.local", "--explain"))
+        self.assertEqual([each.get("standby") for each in output(east, "get", "web")], [True, True])
+        report(west, "w", "critical")
+        until(east, "web", "10.1.0.1 10.1.0.2")
+
+    def test_each_protocol_chooses_its_own_site(self):
+        south = self.site("south")
+        east, _ = self.east_and_west("--peer-site", f"south=http://{south.http}")
+        for node, address in ((east, "10.1.0.1"), (south, "10.3.0.1")):
+            endpoint = {"type": "udp", "value": f"{address}:53"}
+            node.call("POST", "/api/v1/instances", {"service_name": "web", "endpoint": endpoint, "lease": "never"})
+        until(east, "south._site.web", "10.3.0.1")
+        report(east, add(east, "10.1.0.2"), "critical")
+        for options in ({}, {"fail_open": 100}):
+            policy(east, "south", "west", **options)
+            self.expect(east, "_web._tcp", "10.2.0.1", "SRV")
+            self.expect(east, "_web._udp", "10.1.0.1", "SRV")
 
     def test_sites_are_tried_in_order(self):
         south = self.site("south")

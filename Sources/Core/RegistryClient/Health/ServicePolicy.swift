@@ -1,6 +1,7 @@
 /// A routing policy, which selects and orders the instances of a service in DNS responses.
 ///
-/// The options apply in the order site failover, fail-open, failover, locality, weights, maximum number of answers.
+/// The site, the priority and the zone are chosen among the healthy instances. Fail-open then adds failing instances to
+/// that choice, and weights and the maximum number of answers apply to the result.
 public struct ServicePolicy: Hashable, Sendable {
     /// The sites to try, in order, for a name that has no healthy instance here. Only the default namespace has them.
     public var failoverSites: [String] = []

@@ -177,14 +177,15 @@ extension RecordSource {
         if count < ViewTree.sampleMembers || filter.isOwnOnly || filter.omitsTags || policy.failover {
             let members = resolver.members(below: node, filter: filter, &lookup)
             guard lookup.isPartial else { return members }
-            candidates = members.map { InstanceSelection.Candidate($0.registration, defaults) }
+            candidates = members.map { InstanceSelection.Candidate($0.registration, $0.entry.condition, defaults) }
         }
         resolver.noteSample(of: node, &lookup)
         let wanted = max(maxRRsetSize, ViewTree.maxUnsampledMembers)
         let selection = InstanceSelection(candidates, policy: policy)
         let members = resolver.view.readTree { tree in
-            tree.firstMembers(of: node, count: wanted, filter: filter, in: context.table) { registration in
-                selection.tier(of: InstanceSelection.Candidate(registration, defaults)) == .selected
+            tree.firstMembers(of: node, count: wanted, filter: filter, in: context.table) { member in
+                let candidate = InstanceSelection.Candidate(member.registration, member.entry.condition, defaults)
+                return selection.tier(of: candidate) == .selected
             }
         }
         return Resolver.collapse(members)
@@ -196,7 +197,7 @@ extension ViewTree {
     /// depends on when they were registered, so it differs between nodes.
     fileprivate func firstMembers(
         of node: NameNode, count: Int, filter: MemberFilter, in records: RecordTable,
-        where isWanted: (Registration) -> Bool
+        where isWanted: (NameMember) -> Bool
     ) -> [NameMember] {
         guard let scope = scope(of: node, filter: filter), let top = derivedNames.plain(name(of: scope.top)) else {
             return []
@@ -209,10 +210,10 @@ extension ViewTree {
             }
             let name = name(of: index)
             for entry in self[index].leaf.entries where !hides(entry, at: index, in: scope) {
-                guard let registration = entry.registration, isWanted(registration),
-                    !filter.isOwnOnly || isOwn(entry, at: index, of: scope.top)
+                guard let registration = entry.registration, !filter.isOwnOnly || isOwn(entry, at: index, of: scope.top)
                 else { continue }
-                members.append(NameMember(entry: entry, registration: registration, name: name))
+                let member = NameMember(entry: entry, registration: registration, name: name)
+                if isWanted(member) { members.append(member) }
             }
         }
         visit(scope.top)

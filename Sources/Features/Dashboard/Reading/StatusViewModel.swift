@@ -15,7 +15,7 @@ struct StatusViewModel: Sendable {
             switch routing {
             case .returned: self = health?.state == .warning ? .warning : .returned
             case .failingOpen: self = .failingOpen
-            case .standby where entry.isHealthy: self = .standby
+            case .standby where entry.isHealthy, .failedOver where entry.isHealthy: self = .standby
             case _ where entry.isHealthy: self = routing == nil ? .healthy : .unresolvable
             case _ where health?.drain != nil: self = .drained
             case _ where health?.state == .maintenance: self = .maintenance
@@ -43,6 +43,8 @@ struct StatusViewModel: Sendable {
         if case .standby(let priority, let active) = routing {
             let cause = StatusCause(text: "failover prefers priority \(active) to its priority \(priority)")
             causes.insert(cause, at: kind == .standby ? 0 : causes.count)
+        } else if case .failedOver(let site) = routing, kind == .standby {
+            causes.insert(StatusCause(text: "the service has failed over to the site \(site)"), at: 0)
         } else if kind == .unresolvable {
             causes.insert(StatusCause(text: unresolvedReason), at: 0)
         } else if kind == .notUp {

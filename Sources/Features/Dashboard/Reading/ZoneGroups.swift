@@ -25,13 +25,13 @@ struct ZoneGroups: Sendable {
         guard selection.policy.prefersLocal, !locality.zone.isEmpty else { return nil }
         let census: InstanceSelection.Census = selection.census(of: .zone(locality))
         let count: String =
-            census.total == 0 ? "On standby" : "\(grouped(census.healthy)) of \(grouped(census.total)) in service"
+            census.total == 0 ? "On standby" : "\(grouped(census.eligible)) of \(grouped(census.total)) in service"
         let areas: [(family: String, area: InstanceSelection.Area)] = InstanceSelection.Family.allCases
             .filter(selection.families.contains).map { ($0.rawValue, selection.limited(to: $0).area(for: locality)) }
         let common: InstanceSelection.Area = selection.area(for: locality)
         let choices: [String] =
             areas.allSatisfy { $0.area == common } ? ["\(common)"] : areas.map { "\($0.area) over \($0.family)" }
-        let hasExpiries: Bool = census.total > localities.values.count { $0 == locality }
+        let hasExpiries: Bool = census.total + census.weightless > localities.values.count { $0 == locality }
         return "\(count)\(hasExpiries ? ", counting recent expiries" : ""). "
             + "Clients here get the instances of \(choices.joined(separator: " and "))."
     }

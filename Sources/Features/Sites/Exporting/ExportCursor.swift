@@ -7,11 +7,14 @@ import RegistryStore
 struct ExportCursor {
     private let registry: Registry
     private let names: EntryNames
+    private let served: ServedNames
     private let configuration: ViewConfiguration
     private let patterns: TokenScope
     private(set) var revision: Int64
     /// The unstored check results that the follower has seen.
     private var results: LocalResults
+    /// The preserved entries that the follower has seen.
+    private var preserved: Set<EntryKey>
     private var details: (any ExportDetails)?
     /// The lowercased services whose policy has `failover`.
     private var failoverServices: Set<String>
@@ -22,6 +25,8 @@ struct ExportCursor {
         self.registry = registry
         self.patterns = TokenScope(services: patterns, keyPrefixes: [], isReadOnly: true)
         names = view.entryNames
+        served = ServedNames(view)
+        preserved = served.withheld.preserved
         configuration = view.configuration
         revision = registry.revision
         results = registry.localHealth.results
@@ -42,6 +47,7 @@ struct ExportCursor {
         // These are current, so they replace what the feed has for the same instances.
         let affected: [Entry] =
             (details?.takeAffectedInstances(after: update.batches) ?? []) + takeChangedPolicies(update.batches)
+            + takeChangedLeases()
         var removals: Set<ExportedInstance.Key> = []
         var puts: [ExportedInstance.Key: ExportedInstance] = [:]
         for batch in update.batches {
@@ -84,11 +90,21 @@ struct ExportCursor {
         return Set(old.keys).union(new.keys).filter { old[$0] != new[$0] }
     }
 
+    /// Returns the instances that have started or stopped being preserved.
+    private mutating func takeChangedLeases() -> [Entry] {
+        let old: Set<EntryKey> = exchange(&preserved, with: served.withheld.preserved)
+        guard old != preserved else { return [] }
+        return old.symmetricDifference(preserved).compactMap {
+            $0.namespace == .default ? registry.entry(namespace: .default, key: $0.key) : nil
+        }
+    }
+
     private func exported(_ entry: Entry?) -> ExportedInstance? {
         guard let entry, let service = entry.indexedService?.lowercased(), patterns.includes(service: service),
             var instance = ExportedInstance(results.shown(entry), names: names, configuration)
         else { return nil }
         instance.hasFailover = failoverServices.contains(service)
+        instance.isPreserved = preserved.contains(EntryKey(entry.namespace, entry.key))
         instance.details = details?.details(of: entry, showing: results)
         return instance
     }

@@ -103,23 +103,3 @@ extension [ServiceKey: [[UInt8]: Entry]] {
         return entry
     }
 }
-
-extension InstanceSelection {
-    private struct Endpoint: Hashable {
-        let host: ServiceHost
-        let port: Int
-    }
-
-    /// Adds instances as unhealthy. An endpoint counts once, so one that is back under another ID is not missing.
-    mutating func add(
-        absent: [Registration], beside healthy: some Sequence<Registration>, _ configuration: ViewConfiguration
-    ) {
-        guard !absent.isEmpty else { return }
-        var endpoints: Set<Endpoint> = Set(healthy.map { Endpoint(host: $0.host, port: $0.port) })
-        for instance in absent where endpoints.insert(Endpoint(host: instance.host, port: instance.port)).inserted {
-            var candidate = Candidate(instance, configuration.defaults, in: configuration.localities)
-            candidate.isHealthy = false
-            add(candidate)
-        }
-    }
-}

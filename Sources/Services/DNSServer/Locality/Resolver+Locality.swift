@@ -58,15 +58,17 @@ extension Resolver {
             policy.prefersLocal && lookup.locality.origin != nil ? configuration.localities : nil
         guard policy.failover || localities != nil else { return members }
         let candidates: [InstanceSelection.Candidate] = members.map { member in
-            var candidate = InstanceSelection.Candidate(member.registration, configuration.defaults, in: localities)
+            var candidate = InstanceSelection.Candidate(
+                member.registration, member.entry.condition, configuration.defaults, in: localities)
             candidate.hasRecords =
                 (lookup.type != .srv || !member.registration.isPortlessPod)
                 && !lookup.locality.unresolvedHosts.contains(member.registration.host)
             return candidate
         }
-        var selection = InstanceSelection(candidates, policy: policy)
+        let missing: [InstanceSelection.Candidate] = InstanceSelection.Candidate.absent(
+            absent.map(\.registration), beside: members.lazy.map(\.registration), configuration)
+        let selection = InstanceSelection(candidates + missing, policy: policy)
             .limited(to: lookup.type == .a ? .ipv4 : lookup.type == .aaaa ? .ipv6 : nil)
-        selection.add(absent: absent.map(\.registration), beside: members.lazy.map(\.registration), configuration)
         let area: InstanceSelection.Area = area(of: selection, &lookup)
         lookup.notes?.rank(members, candidates, by: selection, in: area)
         let tiers: [InstanceSelection.Tier] = candidates.map { selection.tier(of: $0, in: area) }

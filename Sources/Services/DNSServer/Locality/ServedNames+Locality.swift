@@ -14,18 +14,18 @@ extension ServedNames {
     ) -> [Entry] {
         var policy: RoutingPolicy = policy ?? RoutingPolicy()
         policy.prefersLocal = true
-        let (selection, healthy) = selection(among: instances, policy: policy, where: isWanted)
+        let (selection, served) = selection(among: instances, policy: policy, where: isWanted)
         let area: InstanceSelection.Area = selection.area(for: localities.completing(client, for: selection))
-        return healthy.filter { selection.tier(of: $0.candidate, in: area) == .selected }.map(\.entry)
+        return served.filter { selection.tier(of: $0.candidate, in: area) == .selected }.map(\.entry)
     }
 
     /// Ranks the instances of one service. Unlike in DNS, those without a host compete too.
     package func selection(
         among instances: [Entry], policy: RoutingPolicy, where isWanted: (Entry) -> Bool = { _ in true }
-    ) -> (selection: InstanceSelection, healthy: [(entry: Entry, candidate: InstanceSelection.Candidate)]) {
+    ) -> (selection: InstanceSelection, served: [(entry: Entry, candidate: InstanceSelection.Candidate)]) {
         let configuration: ViewConfiguration = view.configuration
         let withheld: WithheldInstances = withheld
-        var healthy: [(entry: Entry, candidate: InstanceSelection.Candidate)] = []
+        var served: [(entry: Entry, candidate: InstanceSelection.Candidate)] = []
         var absent: [Registration] = []
         for stored in instances where isWanted(stored) {
             let entry: Entry = withheld.viewed(stored)
@@ -34,18 +34,18 @@ extension ServedNames {
                 absent.append(registration)
                 continue
             }
-            let candidate = InstanceSelection.Candidate(
-                priority: configuration.defaults.priority(of: registration),
-                locality: configuration.localities.locality(of: registration), family: registration.family)
-            healthy.append((stored, candidate))
+            var candidate = InstanceSelection.Candidate(
+                registration, entry.condition, configuration.defaults, in: configuration.localities)
+            candidate.priority = configuration.defaults.priority(of: registration)
+            served.append((stored, candidate))
         }
         if let first = instances.first, let service = view.entryNames.ownService(of: first) {
             let expired: [Entry] = view.read { $0.absent.expired(of: service) }
             absent += expired.filter { $0.indexedService == first.indexedService && isWanted($0) }.compactMap(
                 \.registration)
         }
-        var selection = InstanceSelection(healthy.lazy.map(\.candidate), policy: policy)
-        selection.add(absent: absent, beside: healthy.lazy.compactMap(\.entry.registration), configuration)
-        return (selection, healthy)
+        let missing: [InstanceSelection.Candidate] = InstanceSelection.Candidate.absent(
+            absent, beside: served.lazy.compactMap(\.entry.registration), configuration)
+        return (InstanceSelection(served.map(\.candidate) + missing, policy: policy), served)
     }
 }

@@ -52,7 +52,7 @@ extension ViewState {
     }
 
     /// Drops the responses of the names directly above an entry's own. Returns whether any of them exists.
-    mutating func invalidateService(of entry: Entry) -> Bool {
+    private mutating func invalidateService(of entry: Entry) -> Bool {
         let nodes: [ViewTree.Index] = names.possibleNames(of: entry).compactMap(TreeName.parent(of:))
             .compactMap { tree.exactNode(of: $0) }
         for node in nodes { tree.dropAnswers(from: node) }

@@ -47,12 +47,17 @@ struct FailingInstances {
 package struct FailOpenState: Sendable {
     package let percent: Int
     package let healthy: Int
+    /// These count on neither side of the threshold, like the expired instances that they would otherwise be.
+    package let preserved: Int
     let failing: Int
 
-    /// The instances that are UP, not drained and not waiting for their first successful check.
+    /// The instances that are UP, not drained, not preserved and not waiting for their first successful check.
     package var eligible: Int { healthy + failing }
 
-    package var isOpen: Bool { healthy * 100 < percent * eligible }
+    package var isBelowThreshold: Bool { healthy * 100 < percent * eligible }
+
+    /// Without a healthy instance, the preserved ones come before the failing ones.
+    package var isOpen: Bool { isBelowThreshold && (healthy > 0 || preserved == 0) }
 }
 
 extension Entry {

@@ -8,10 +8,13 @@ package enum InstanceRouting: Hashable, Sendable {
     case failingOpen
     /// The instance resolves under its own name, but failover prefers the instances with the `active` priority.
     case standby(priority: Int, active: Int)
+    /// The instance resolves under its own name, but the service's name has failed over to another site.
+    case failedOver(site: String)
     /// The instance does not resolve.
     case omitted
 
     package var isReturned: Bool { self == .returned || self == .failingOpen }
+    var isStandby: Bool { !isReturned && self != .omitted }
 }
 
 /// What a routing policy does to the instances of a service, by their keys. Empty without a policy.
@@ -38,29 +41,35 @@ extension ServedNames {
     /// - Parameter instances: All instances of one service.
     package func routing(of instances: [Entry]) -> [InstanceRouting]? {
         guard let first = instances.first, isServed(first.namespace) else { return nil }
-        let (names, withheld): (EntryNames, WithheldInstances) = (view.entryNames, withheld)
-        let mayFailOpen: Bool =
-            view.read { $0.failing.openCount > 0 }
-            && failoverSite(of: first.indexedService ?? "", in: first.namespace) == nil
-        var routing: [InstanceRouting] = instances.map { stored in
-            let entry: Entry = withheld.viewed(stored)
+        let names: EntryNames = view.entryNames
+        let viewed: [Entry] = withheld.viewed(instances)
+        let service: ServiceKey? = names.ownService(of: first)
+        let isOpen: Bool = view.read { state in service.map(state.failing.isOpen) ?? false }
+        let mayFailOpen: Bool = view.read { $0.failing.openCount > 0 }
+        let site: String? = failoverSite(of: first.indexedService ?? "", in: first.namespace)
+        var routing: [InstanceRouting] = viewed.map { entry in
             // A key can be outside the served domains.
             if entry.instance == nil, names.possibleNames(of: entry).isEmpty { return .omitted }
-            if entry.isAnswered { return .returned }
-            return mayFailOpen && view.read { $0.serves(entry) } ? .failingOpen : .omitted
+            guard entry.isAnswered || mayFailOpen && view.read({ $0.serves(entry) }) else { return .omitted }
+            // Another spelling of the service, or a key below another name, has a name of its own.
+            if let site, isOpen || entry.isPreserved, names.service(of: entry) == service {
+                return .failedOver(site: site)
+            }
+            return entry.isAnswered ? .returned : .failingOpen
         }
         guard let policy = policy(of: first), policy.failover else { return routing }
         // The keys that etcd clients write can put the instances of one service below several names.
         var sets: [[UInt8]: [(index: Int, candidate: InstanceSelection.Candidate)]] = [:]
         let defaults: RecordDefaults = view.configuration.defaults
-        for (index, entry) in instances.enumerated() where routing[index].isReturned {
+        for (index, entry) in viewed.enumerated() where routing[index].isReturned {
             guard let registration = entry.registration, registration.host != .none,
                 let name = names.possibleNames(of: entry).first.flatMap(TreeName.parent(of:))
             else { continue }
-            sets[name, default: []].append((index, InstanceSelection.Candidate(registration, defaults)))
+            sets[name, default: []].append(
+                (index, InstanceSelection.Candidate(registration, entry.condition, defaults)))
         }
         for members in sets.values {
-            let selection = InstanceSelection(members.lazy.map(\.candidate), policy: policy)
+            let selection = InstanceSelection(members.map(\.candidate), policy: policy)
             for (index, candidate) in members {
                 guard case .standby(let priority, let active) = selection.tier(of: candidate) else { continue }
                 routing[index] = .standby(priority: priority, active: active)
@@ -72,7 +81,9 @@ extension ServedNames {
     /// Returns the effects on the service of an entry. O(instances of the service) if that has a policy.
     package func policyEffects(inServiceOf entry: Entry, _ registry: Registry) -> PolicyEffects {
         var effects = PolicyEffects()
-        guard let policy = policy(of: entry), let service = entry.indexedService else { return effects }
+        guard let policy = policy(of: entry), let service = entry.indexedService,
+            policy.selection != nil || failoverSite(of: service, in: entry.namespace) != nil
+        else { return effects }
         let instances: [Entry] = registry.instances(namespace: entry.namespace, service: service)
         let names: EntryNames = view.entryNames
         let localities: LocalityMap? = policy.prefersLocal ? self.localities : nil
@@ -82,7 +93,7 @@ extension ServedNames {
         var ownAreas: [[UInt8]: InstanceSelection.Area] = [:]
         for (instance, routing) in zip(instances, routing(of: instances) ?? []) {
             effects.shares[instance.key] = 0
-            if case .standby = routing { effects.standbys.insert(instance.key) }
+            if routing.isStandby { effects.standbys.insert(instance.key) }
             guard routing.isReturned, let registration = instance.registration, registration.host != .none,
                 let name = names.possibleNames(of: instance).first.flatMap(TreeName.parent(of:))
             else { continue }
@@ -110,7 +121,7 @@ extension ServedNames {
             guard !state.tree.policies.isEmpty, let tenant = state.names.domains.number(of: entry.namespace),
                 let service = entry.indexedService
             else { return nil }
-            return state.tree.policies[ServiceKey(tenant: tenant, name: service)]?.selection
+            return state.tree.policies[ServiceKey(tenant: tenant, name: service)]
         }
     }
 }

@@ -1,32 +1,12 @@
 package import RegistryStore
 
 /// Ranks the instances of one name by a routing policy and the client's locality. It is pure, and everything that
-/// serves or shows the result uses it. Fail-open has already decided which instances count as healthy, and weights and
-/// max-answers apply to the best tier.
+/// serves or shows the result uses it.
+///
+/// The site, the priority and the area are chosen in that order, and only among the instances in the best
+/// `InstanceCondition`. The others never affect a choice, but stay in one that contains them. Weights and max-answers
+/// apply to the result.
 package struct InstanceSelection: Sendable {
-    /// What the selection needs to know about an instance.
-    package struct Candidate: Sendable {
-        /// Nil for a registration without a host, which does not compete with the others.
-        let priority: Int?
-        package var locality: Locality?
-        /// Nil for a host name, which counts for both families.
-        var family: Family?
-        var isHealthy: Bool = true
-        /// False if it has no record of the queried type, such as a host name that does not resolve.
-        var hasRecords: Bool = true
-    }
-
-    package enum Family: String, CaseIterable, Sendable {
-        case ipv4 = "IPv4"
-        case ipv6 = "IPv6"
-    }
-
-    private struct Group: Hashable {
-        /// Nil without failover.
-        let priority: Int?
-        let family: Family?
-    }
-
     /// An instance's rank and the reason for it. Lower tiers are better, and responses have only the first.
     package enum Tier: Hashable, Comparable, Sendable {
         case selected
@@ -60,37 +40,39 @@ package struct InstanceSelection: Sendable {
         }
     }
 
-    /// The instances of an area.
-    package struct Census: Sendable {
-        package fileprivate(set) var healthy: Int = 0
-        package fileprivate(set) var total: Int = 0
-        /// Whether a healthy one has records.
-        package fileprivate(set) var hasRecords: Bool = false
-    }
-
     package let policy: RoutingPolicy
-    /// The priority that failover has selected. Nil without failover or healthy instances.
-    package private(set) var activePriority: Int?
-    /// The families that have instances. Empty without prefer-local.
-    package private(set) var families: Set<Family> = []
+    /// The condition of the instances that decide. It is `absent` if none resolves.
+    package let condition: InstanceCondition
+    /// The priority that failover has selected. Nil without failover, or if no instance resolves.
+    package let activePriority: Int?
     /// The family that the client asks for. Nil for both.
     package private(set) var family: Family?
-    private var censuses: [Area: [Group: Census]] = [:]
+    /// Empty without prefer-local.
+    private let counts: AreaCounts
 
-    package init(_ candidates: some Sequence<Candidate>, policy: RoutingPolicy) {
+    package init(_ candidates: [Candidate], policy: RoutingPolicy) {
+        let best: Rank? = candidates.lazy.compactMap(\.rank).min()
         self.policy = policy
-        for candidate in candidates { add(candidate) }
+        condition = best?.condition ?? .absent
+        activePriority = policy.failover ? best?.priority : nil
+        counts = AreaCounts(policy.prefersLocal ? candidates : [], condition: condition, priority: activePriority)
     }
 
-    /// Adds an instance of a set that is read in parts. The order does not affect the result.
-    mutating func add(_ candidate: Candidate) {
-        guard let priority = candidate.priority else { return }
-        if policy.failover, candidate.isHealthy { activePriority = min(activePriority ?? priority, priority) }
-        let group = Group(priority: policy.failover ? priority : nil, family: candidate.family)
-        for area in Area.around(candidate.locality) {
-            censuses[area, default: [:]][group, default: Census()].add(candidate)
-        }
-        if policy.prefersLocal, let family = candidate.family { families.insert(family) }
+    /// Returns the index of the peer site that a name fails over to, or nil if it returns its local instances.
+    ///
+    /// - Parameters:
+    ///   - local: The conditions of the local instances that the name returns otherwise.
+    ///   - peers: The best condition in each site of the policy.
+    static func site(local: Set<InstanceCondition>, peers: [InstanceCondition]) -> Int? {
+        guard mayFailOver(local: local), let best = peers.min(),
+            best == .healthy || best < local.min() ?? InstanceCondition.absent
+        else { return nil }
+        return peers.firstIndex(of: best)
+    }
+
+    /// Whether a name prefers a healthy peer site: it has no healthy instance, or fail-open would add failing ones.
+    static func mayFailOver(local: Set<InstanceCondition>) -> Bool {
+        !local.contains(.healthy) || local.contains(.failing)
     }
 
     /// Returns the selection for clients of one family, whose load the instances of the other cannot take. Failover
@@ -101,19 +83,22 @@ package struct InstanceSelection: Sendable {
         return selection
     }
 
-    /// Returns the smallest area around a client that has enough healthy instances.
+    /// Returns the smallest area around a client that has enough instances.
     package func area(for client: Locality?) -> Area {
         guard policy.prefersLocal else { return .everywhere }
         return Area.around(client).first { area in
             let census: Census = census(of: area)
-            return census.hasRecords && census.healthy * 100 >= census.total * (policy.minLocalPercent ?? 0)
+            let required: Int = (census.total + census.unlocated) * (policy.minLocalPercent ?? 0)
+            return census.hasRecords && census.eligible * 100 >= required
         } ?? .everywhere
     }
 
-    /// Returns the tier of a healthy instance for the clients that get an area.
+    /// Returns the tier of an instance that resolves, for the clients that get an area.
     package func tier(of candidate: Candidate, in area: Area = .everywhere) -> Tier {
         guard let priority = candidate.priority else { return .selected }
-        if let activePriority, activePriority < priority { return .standby(priority: priority, active: activePriority) }
+        if let activePriority, activePriority != priority {
+            return .standby(priority: priority, active: activePriority)
+        }
         switch area {
         case .zone(let zone) where candidate.locality != zone:
             return candidate.locality?.region == zone.region ? .otherZone : .otherRegion
@@ -123,46 +108,11 @@ package struct InstanceSelection: Sendable {
     }
 
     /// Counts the instances of a zone or region that remain after failover.
-    package func census(of area: Area) -> Census {
-        var sum = Census()
-        guard let groups = censuses[area] else { return sum }
-        for other: Family? in [nil, .ipv4, .ipv6] where family == nil || other == nil || other == family {
-            guard let part = groups[Group(priority: activePriority, family: other)] else { continue }
-            sum.healthy += part.healthy
-            sum.total += part.total
-            if part.hasRecords { sum.hasRecords = true }
-        }
-        return sum
-    }
+    package func census(of area: Area) -> Census { counts.census(of: area, family: family) }
 
-    /// The zones that have instances, whether or not those are healthy.
-    var zones: [Locality] { censuses.keys.compactMap { if case .zone(let locality) = $0 { locality } else { nil } } }
-}
+    /// The families that have instances. Empty without prefer-local.
+    package var families: Set<Family> { counts.families }
 
-extension InstanceSelection.Candidate {
-    /// - Parameter localities: Nil leaves the locality out, which is cheaper.
-    package init(_ registration: Registration, _ defaults: RecordDefaults, in localities: LocalityMap? = nil) {
-        self.init(
-            priority: registration.host == .none ? nil : defaults.priority(of: registration),
-            locality: localities?.locality(of: registration), family: registration.family)
-    }
-}
-
-extension Registration {
-    var family: InstanceSelection.Family? {
-        switch host {
-        case .ipv4: .ipv4
-        case .ipv6: .ipv6
-        case .name, .none: nil
-        }
-    }
-}
-
-extension InstanceSelection.Census {
-    fileprivate mutating func add(_ candidate: InstanceSelection.Candidate) {
-        total += 1
-        guard candidate.isHealthy else { return }
-        healthy += 1
-        if candidate.hasRecords { hasRecords = true }
-    }
+    /// The zones that have instances, whether or not those are healthy. Empty without prefer-local.
+    var zones: [Locality] { counts.zones }
 }

@@ -42,14 +42,15 @@ extension Resolver {
     package func applyingPolicy(
         to members: [NameMember], _ lookup: inout Lookup
     ) -> (members: [NameMember], policy: RoutingPolicy?) {
-        guard hasPolicies || lookup.locality.namedService != nil else { return (members, nil) }
+        let hasRemoteFailover: Bool = members.first?.hasRemoteFailover == true
+        guard hasPolicies || hasRemoteFailover || lookup.locality.namedService != nil else { return (members, nil) }
         let absent: [NameMember] = exchange(&lookup.locality.absent, with: [])
         let isDecided: Bool = exchange(&lookup.locality.isDecided, with: false)
         lookup.locality.isNarrowed = isDecided && lookup.locality.isNarrowed
         let sample = lookup.sample.take()
         guard members.contains(where: { $0.name != members[0].name }),
             let service = view.entryNames.service(ofMemberAt: members[0].name),
-            let policy = policy(of: service, lookup)
+            let policy = policy(of: service, addingFailover: hasRemoteFailover, lookup)
         else { return (members, nil) }
         guard sample.map({ $0.service == service }) ?? true, belong(members, to: service) else {
             lookup.notes?.noteSeveralServices(including: service)
@@ -72,9 +73,10 @@ extension Resolver {
         return policy(of: service, lookup).map { NamedService(service: service, name: name, policy: $0) }
     }
 
-    private func policy(of service: ServiceKey, _ lookup: Lookup) -> RoutingPolicy? {
+    private func policy(of service: ServiceKey, addingFailover: Bool = false, _ lookup: Lookup) -> RoutingPolicy? {
         var policy: RoutingPolicy = view.read { $0.tree.policies[service] } ?? RoutingPolicy()
         if lookup.locality.namedService == service { policy.prefersLocal = true }
+        if addingFailover { policy.failover = true }
         return policy.selection
     }
 
@@ -95,23 +97,25 @@ extension Resolver {
         let isLocal: Bool = policy.prefersLocal && lookup.locality.origin != nil
         guard policy.failover || isLocal else { return nil }
         let total: Int = view.read { $0.tree.memberCount(of: node) }
-        var selection = InstanceSelection([], policy: policy)
-        var preferred: [NameMember] = []
-        var isSample: Bool { preferred.count > ViewTree.sampleMembers }
+        var best: InstanceSelection.Rank?
+        // By priority, or all under nil without failover. A healthy instance may yet turn up in a worse priority.
+        var groups: [Int?: [NameMember]] = [:]
         var (part, remaining) = (first, total)
         while true {
             for found in part.elements.prefix(remaining) {
-                guard let registration = found.entry.registration else { continue }
-                let candidate = InstanceSelection.Candidate(priority: configuration.defaults.priority(of: registration))
-                let isActive: Bool = !policy.failover || candidate.priority == selection.activePriority
-                guard selection.tier(of: candidate) == .selected, isLocal || !(isActive && isSample),
+                guard let registration = found.entry.registration, registration.host != .none else { continue }
+                let rank = InstanceSelection.Rank(
+                    condition: found.entry.condition, priority: configuration.defaults.priority(of: registration))
+                let group: Int? = policy.failover ? rank.priority : nil
+                let isBest: Bool = best.map { rank < $0 } ?? true
+                let isStandby: Bool = policy.failover && best?.condition == .healthy && best?.priority != group
+                let isFull: Bool = !isLocal && groups[group, default: []].count > ViewTree.sampleMembers
+                guard isBest || !isStandby && !isFull,
                     let member = choose(
-                        NameMember(entry: found.entry, registration: registration, name: found.name.name)),
-                    member.registration.host != .none
+                        NameMember(entry: found.entry, registration: registration, name: found.name.name))
                 else { continue }
-                if !isActive { preferred = [] }
-                selection.add(candidate)
-                preferred.append(member)
+                if isBest { best = rank }
+                groups[group, default: []].append(member)
             }
             remaining -= part.elements.count
             guard remaining > 0, lookup.hasStepsLeft, let start = part.next,
@@ -119,18 +123,20 @@ extension Resolver {
             else { break }
             part = next
         }
+        let priority: Int? = policy.failover ? best?.priority : nil
+        var preferred: [NameMember] = groups[priority] ?? []
         if isLocal {
             preferred = bestTier(of: preferred, absent: lookup.locality.absent, policy: policy, &lookup)
             lookup.locality.isDecided = true
         }
-        if remaining > 0 || isSample {
+        if remaining > 0 || preferred.count > ViewTree.sampleMembers {
             noteSample(of: node, &lookup)
             // Let the next scan begin elsewhere, so that it collects other members.
             if let start = first.next { view.readTree { $0.continueSamples(below: node, at: start) } }
         } else if preferred.count > ViewTree.maxUnsampledMembers {
             lookup.validUntil = min(lookup.validUntil, lookup.inputs.now + lookup.sampleMilliseconds)
         }
-        lookup.notes?.noteScan(of: node, total: total, priority: selection.activePriority)
+        lookup.notes?.noteScan(of: node, total: total, priority: priority)
         return Array(preferred.prefix(ViewTree.sampleMembers))
     }
 

@@ -29,8 +29,10 @@ extension ViewState {
         return applyRecords(NamedChange(change, names, wasServed: wasServed, isServed: isServed))
     }
 
-    /// Notes that a change may have moved a service across its fail-open threshold.
+    /// Counts the preserved instances, and notes that a change may have moved a service across its fail-open threshold.
     mutating func noteForFailOpen(_ change: Change) {
+        if let previous = change.previous, previous.isPreserved { countPreserved(previous, sign: -1) }
+        if let current = change.current, current.isPreserved { countPreserved(current, sign: 1) }
         guard !failing.isEmpty, !tree.policies.isEmpty else { return }
         for case let entry? in [change.previous, change.current] {
             guard let service = names.service(of: entry), tree.policies[service]?.failOpenPercent != nil else {
@@ -38,6 +40,11 @@ extension ViewState {
             }
             unsettled.insert(service)
         }
+    }
+
+    private mutating func countPreserved(_ entry: Entry, sign: Int) {
+        guard entry.isAnswered, let service = names.service(of: entry) else { return }
+        preservedCounts.add(sign, to: service)
     }
 
     /// Starts or stops failing open for the services that have changed. Returns whether any response changes.
@@ -61,9 +68,14 @@ extension ViewState {
     /// Returns nil if the service has no fail-open policy.
     package func failOpenState(of service: ServiceKey) -> FailOpenState? {
         guard let percent = tree.policies[service]?.failOpenPercent else { return nil }
-        let count = failing.count(of: service)
-        let healthy = tree.memberCount(of: service) - (failing.isOpen(service) ? count : 0)
-        return FailOpenState(percent: percent, healthy: max(0, healthy), failing: count)
+        return FailOpenState(
+            percent: percent, healthy: healthyCount(of: service), preserved: preservedCounts[service] ?? 0,
+            failing: failing.count(of: service))
+    }
+
+    func healthyCount(of service: ServiceKey) -> Int {
+        let failingCount: Int = failing.isOpen(service) ? failing.count(of: service) : 0
+        return max(0, tree.memberCount(of: service) - failingCount - preservedCounts[service, default: 0])
     }
 
     /// Whether an entry resolves, either normally or because its service is failing open.

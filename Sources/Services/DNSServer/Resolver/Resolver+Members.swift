@@ -4,11 +4,13 @@ package import RegistryStore
 /// A registration at or below the queried name, together with its own name.
 package struct NameMember {
     package let entry: Entry
-    package let registration: Registration
+    package private(set) var registration: Registration
     /// The leaf name. It is the SRV or MX target if the host is an address.
     package let name: [UInt8]
     /// For an instance of another site, the parent of its SRV target.
     var remoteTargets: [UInt8]?
+    /// Whether it is an instance of another site, whose policy there has failover.
+    var hasRemoteFailover: Bool = false
 
     package var isRemote: Bool { remoteTargets != nil }
     var firstLabel: [UInt8] { Array(name[1...].prefix(Int(name[0]))) }
@@ -20,10 +22,8 @@ package struct NameMember {
     /// Returns a copy with the host replaced, or `self` if `host` is nil.
     package func moved(to host: ServiceHost?) -> NameMember {
         guard let host else { return self }
-        var registration = registration
-        registration.host = host
-        var member = NameMember(entry: entry, registration: registration, name: name)
-        member.remoteTargets = remoteTargets
+        var member: NameMember = self
+        member.registration.host = host
         return member
     }
 
@@ -123,7 +123,7 @@ extension Resolver {
         return members
     }
 
-    /// Merges duplicate members, keeping the one with the smallest key.
+    /// Merges duplicate members, keeping the one in the best condition, and then the one with the smallest key.
     package static func collapse(_ members: [NameMember]) -> [NameMember] {
         guard members.count > 1 else { return members }
         var positions: [NameMember.Identity: Int] = [:]
@@ -132,7 +132,10 @@ extension Resolver {
         selected.reserveCapacity(members.count)
         for member in members {
             if let position = positions[member.identity] {
-                if NameMember.precedes(member, selected[position]) { selected[position] = member }
+                let (new, old) = (member.entry.condition, selected[position].entry.condition)
+                if new == old ? NameMember.precedes(member, selected[position]) : new < old {
+                    selected[position] = member
+                }
             } else {
                 positions[member.identity] = selected.count
                 selected.append(member)

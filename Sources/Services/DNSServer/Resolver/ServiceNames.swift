@@ -139,14 +139,15 @@ struct ServiceNames {
         _ label: [UInt8], isUDP: Bool, under: [UInt8], _ lookup: inout Lookup,
         where isWanted: (NameMember) -> Bool = { _ in true }
     ) -> [NameMember] {
+        let wanted: EndpointProtocol = isUDP ? .udp : .tcp
         func isListed(_ member: NameMember) -> Bool {
             // A pod is also in the tree under its host name, but DNS-SD must list it only once.
-            member.registration.instance.flatMap(Self.isUDP) == isUDP
+            EndpointProtocol(of: member.registration.instance) == wanted
                 && resolver.view.entryNames.podName(of: member.entry) != member.name && isWanted(member)
         }
         guard let name = TreeName.make(labels: [label], under: under), resolver.domains.mayShow(name, lookup.tenant)
         else { return [] }
-        if let remote = resolver.siteMembers(at: name, &lookup) { return remote.filter(isListed) }
+        if let remote = resolver.siteMembers(at: name, using: wanted, &lookup) { return remote.filter(isListed) }
         if let node = resolver.names.node(of: name),
             var own = resolver.readTree(&lookup, { $0.ownName(of: node) }).flatMap(ServiceLabel.init)
         {
@@ -158,15 +159,6 @@ struct ServiceNames {
             if !found.isEmpty { return found }
         }
         return kubernetesMembers(withPortName: label, ofService: under, &lookup, where: isListed)
-    }
-
-    /// Whether the endpoint has `_udp` names (true), `_tcp` names (false), or neither.
-    private static func isUDP(_ instance: InstanceAttributes) -> Bool? {
-        switch instance.endpointType {
-        case "tcp", "http", "https": false
-        case "udp": true
-        default: nil
-        }
     }
 
     /// Returns `_S._tcp.<domain>` and `_S._udp.<domain>` for the services directly below the domain, up to the sample
@@ -183,10 +175,10 @@ struct ServiceNames {
                 let name = instance.name.name
                 service = (instance.name, ServiceLabel(name), resolver.names.plainLabel(of: name))
             }
-            guard let attributes = instance.entry.registration?.instance, let isUDP = Self.isUDP(attributes),
+            guard let attributes = instance.entry.registration?.instance, let used = EndpointProtocol(of: attributes),
                 service?.own?.isOf(attributes.service) == true, let label = service?.label,
                 let name = TreeName.make(
-                    labels: [[UInt8(ascii: "_")] + label, Array((isUDP ? "_udp" : "_tcp").utf8)],
+                    labels: [[UInt8(ascii: "_")] + label, Array((used == .udp ? "_udp" : "_tcp").utf8)],
                     under: domain)
             else { continue }
             found.insert(name)

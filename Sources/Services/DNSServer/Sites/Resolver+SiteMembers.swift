@@ -7,12 +7,16 @@ extension Resolver {
     private static let remoteSampleMilliseconds: Int64 = 1_000
 
     /// For names that select from another name's instances: returns those of a site, or nil if the local ones apply.
-    func siteMembers(at name: [UInt8], _ lookup: inout Lookup) -> [NameMember]? {
-        allSiteMembers(at: name, &lookup).map(Self.collapse)
+    func siteMembers(at name: [UInt8], using wanted: EndpointProtocol? = nil, _ lookup: inout Lookup) -> [NameMember]? {
+        allSiteMembers(at: name, using: wanted, &lookup).map(Self.collapse)
     }
 
-    private func allSiteMembers(at name: [UInt8], _ lookup: inout Lookup) -> [NameMember]? {
-        guard view.sites != nil, let content = siteContent(at: name, beside: NameLocation(node: node(of: name))) else {
+    private func allSiteMembers(at name: [UInt8], using wanted: EndpointProtocol? = nil, _ lookup: inout Lookup)
+        -> [NameMember]?
+    {
+        guard view.sites != nil,
+            let content = siteContent(at: name, beside: NameLocation(node: node(of: name)), using: wanted)
+        else {
             return nil
         }
         lookup.dependsOnOthers = true
@@ -68,14 +72,15 @@ extension Resolver {
             return members(below: node, filter: filter, &lookup) { $0.entry.isAnswered ? $0 : nil }
         case .target(let site, let service, let label, let entry):
             return members([(label, entry)], of: service, in: site)
-        case .remote(let site, let name, let service, let subdomain):
+        case .remote(let site, let name, let service, let subset):
             guard lookup.canAfford(steps: service.instances.count) else { return [] }
             lookup.steps += service.instances.count
             var healthy: [(label: String, entry: Entry)] = service.instances.compactMap { label, instance in
-                instance.entry.isAnswered && instance.subdomains.contains(subdomain) ? (label, instance.entry) : nil
+                instance.entry.isAnswered && instance.isIn(subset) ? (label, instance.entry) : nil
             }
-            if service.instances.first?.value.hasFailover == true, Self.failoverTypes.contains(lookup.type) {
-                removeStandbys(from: &healthy, notes: lookup.notes)
+            let hasFailover: Bool = service.instances.first?.value.hasFailover == true
+            if hasFailover, Self.failoverTypes.contains(lookup.type) {
+                lookup.notes?.note(.policy, "That site's policy returns only its best priority (failover).")
             }
             if healthy.count > ViewTree.maxUnsampledMembers {
                 healthy.shuffle()
@@ -84,20 +89,14 @@ extension Resolver {
             } else {
                 healthy.sort { $0.label < $1.label }
             }
-            return members(healthy, of: name, in: site)
+            return members(healthy, of: name, in: site, hasFailover: hasFailover)
         }
     }
 
-    private func removeStandbys(from entries: inout [(label: String, entry: Entry)], notes: (any LookupObserver)?) {
-        guard let best = entries.compactMap(\.entry.registration?.srvPriority).min() else { return }
-        entries.removeAll { $0.entry.registration?.srvPriority != best }
-        notes?.note(.policy, "That site's policy returns only its best priority, which is \(best) (failover).")
-    }
-
     /// Each member is named like a local instance, so that the service's policy applies to it.
-    private func members(_ entries: [(label: String, entry: Entry)], of service: String, in site: String)
-        -> [NameMember]
-    {
+    private func members(
+        _ entries: [(label: String, entry: Entry)], of service: String, in site: String, hasFailover: Bool = false
+    ) -> [NameMember] {
         let parent: [UInt8] = TreeName.join([TreeLabel.make(service)], under: domains.defaultDomain)
         let targets: [UInt8] = TreeName.join(
             [Array(TreeLabel.uniqueHost(service).utf8), Array(site.utf8)],
@@ -107,13 +106,17 @@ extension Resolver {
             let name: [UInt8] = TreeName.join([Array(label.utf8)], under: parent)
             var member = NameMember(entry: entry, registration: registration, name: name)
             member.remoteTargets = targets
+            member.hasRemoteFailover = hasFailover
             return member
         }
     }
 
     func explain(_ content: SiteContent, to notes: any LookupObserver) {
         if let failover = content.failover {
-            notes.note(.policy, "This site has no healthy instance for the name, so others are tried (site-failover).")
+            let cause: String =
+                failover.local.contains(.healthy)
+                ? "is below the fail-open threshold" : "has no healthy instance for the name"
+            notes.note(.policy, "This site \(cause), so others are tried (site-failover).")
             for (site, reason) in failover.skipped { notes.note(.policy, "The site \(site) \(reason.rawValue).") }
         }
         switch content.instances {

@@ -1,11 +1,11 @@
 import DNSWire
 import RegistryStore
 
-/// What sites contribute to a name: to a `SiteName`, or to one that has site failover and no healthy local instance.
+/// What sites contribute to a name: to a `SiteName`, or to one whose local instances need site failover.
 struct SiteContent {
     enum Instances {
-        /// The healthy instances of a service that have the subdomain.
-        case remote(site: String, service: String, SiteCopy.Service, subdomain: String)
+        /// The healthy instances of a service that are in the subset.
+        case remote(site: String, service: String, SiteCopy.Service, ServiceSubset)
         /// The instance of an SRV target.
         case target(site: String, service: String, label: String, Entry)
         /// The healthy instances at a name of the node's own site.
@@ -30,8 +30,12 @@ struct SiteContent {
 extension Resolver {
     /// Returns nil if sites have no effect on a lowercased name.
     ///
-    /// - Parameter local: The other data at the name.
-    func siteContent(at name: [UInt8], beside local: NameLocation) -> SiteContent? {
+    /// - Parameters:
+    ///   - local: The other data at the name.
+    ///   - wanted: Limits site failover to the instances with this protocol.
+    func siteContent(at name: [UInt8], beside local: NameLocation, using wanted: EndpointProtocol? = nil)
+        -> SiteContent?
+    {
         guard let sites = view.sites, !isForUpdate,
             sites.mayFailOver(name[1...].prefix(Int(name[0]))) || SiteName.mayMatch(name),
             let labels = siteLabels(of: name)
@@ -39,7 +43,7 @@ extension Resolver {
         let changes: UInt64 = sites.changes.count
         var content: SiteContent?
         switch SiteName(labels) {
-        case nil: content = failover(at: name, labels, beside: local, sites)
+        case nil: content = failover(at: name, labels, beside: local, using: wanted, sites)
         case _ where !local.isEmpty: return nil
         case .target(let path): content = target(path, sites)
         case .service(let site?, let label, let subdomain):
@@ -61,7 +65,8 @@ extension Resolver {
         let subdomain: String = labels.dropFirst().joined(separator: ".")
         return sites.peers.values.compactMap(\.copy).contains { copy in
             copy.subdomainCounts[labels.joined(separator: ".")] != nil
-                || labels.first.flatMap(copy.service(withLabel:))?.content.healthyCounts[subdomain] != nil
+                || labels.first.flatMap(copy.service(withLabel:))?.content.resolves(ServiceSubset(subdomain: subdomain))
+                    == true
         }
     }
 
@@ -84,18 +89,21 @@ extension Resolver {
     private func service(
         _ label: String, subdomain: String, at base: [UInt8], in site: String, _ sites: PeerSites
     ) -> SiteContent? {
+        let subset = ServiceSubset(subdomain: subdomain)
         if site == sites.local {
             guard let node = node(of: base),
-                view.inspect({ $0.hasHealthyInstance(of: label, at: node, isInSubdomain: !subdomain.isEmpty) })
+                !view.inspect({ $0.conditions(of: label, subset, at: node) })
+                    .isSubset(of: [.failing])
             else { return SiteContent(instances: .missing) }
             return SiteContent(instances: .local(node, isInSubdomain: !subdomain.isEmpty))
         }
         guard let peer = sites.peers[site] else { return nil }
-        guard let (name, service) = peer.copy?.service(withLabel: label), service.healthyCounts[subdomain] != nil else {
+        guard let (name, service) = peer.copy?.service(withLabel: label), service.resolves(subset)
+        else {
             return SiteContent(instances: peer.lacks(label) ? .notLoaded : .missing)
         }
         return SiteContent(
-            instances: .remote(site: site, service: name, service, subdomain: subdomain), scope: ChangeScope(label))
+            instances: .remote(site: site, service: name, service, subset), scope: ChangeScope(label))
     }
 
     private func target(_ path: [String], _ sites: PeerSites) -> SiteContent? {
@@ -114,24 +122,29 @@ extension Resolver {
     }
 
     private func failover(
-        at name: [UInt8], _ labels: [String], beside local: NameLocation, _ sites: PeerSites
+        at name: [UInt8], _ labels: [String], beside local: NameLocation, using wanted: EndpointProtocol?,
+        _ sites: PeerSites
     ) -> SiteContent? {
         guard let label = labels.first, !local.overridesTags(for: Self.addressTypes) else { return nil }
-        let subdomain: String = labels.dropFirst().joined(separator: ".")
+        let subset = ServiceSubset(subdomain: labels.dropFirst().joined(separator: "."), endpointProtocol: wanted)
         let exactName = Reservation(.service, TreeName.join([Array(label.utf8)], under: domains.defaultDomain))
-        let policy: (service: String, order: [String])? = view.inspect { state in
+        let policy: (service: String, order: [String], local: Set<InstanceCondition>)? = view.inspect { state in
             guard let service = state.siteFailovers.service(withLabel: label),
-                service == label || !state.tree.reserved.contains(exactName),
-                !state.hasHealthyInstance(of: service, at: local.node, isInSubdomain: !subdomain.isEmpty)
+                service == label || !state.tree.reserved.contains(exactName)
             else { return nil }
-            return (service, state.siteFailovers.values[service] ?? [])
+            return (
+                service, state.siteFailovers.values[service] ?? [],
+                state.conditions(of: service, subset, at: local.node)
+            )
         }
-        guard let (service, order) = policy else { return nil }
-        let failover = SiteFailover(of: service, subdomain: subdomain, order: order, sites)
+        guard let (service, order, conditions) = policy, InstanceSelection.mayFailOver(local: conditions) else {
+            return nil
+        }
+        let failover = SiteFailover(of: service, subset, local: conditions, order: order, sites)
         if let (site, found) = failover.chosen {
             // A local service can take over a derived label.
             return SiteContent(
-                instances: .remote(site: site, service: service, found, subdomain: subdomain),
+                instances: .remote(site: site, service: service, found, subset),
                 scope: service == label ? ChangeScope(label) : nil, failover: failover)
         }
         // Search paths and wildcards produce other names with this first label, such as `web.example.com.DOMAIN`.

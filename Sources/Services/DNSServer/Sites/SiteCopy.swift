@@ -23,6 +23,17 @@ package struct SiteCopy: Sendable {
         package func hasSameContent(as other: Instance) -> Bool {
             entry.registration == other.entry.registration && entry.storedValue == other.entry.storedValue
                 && subdomains == other.subdomains && hasFailover == other.hasFailover
+                && entry.isPreserved == other.entry.isPreserved
+        }
+
+        func isIn(_ subset: ServiceSubset) -> Bool {
+            subdomains.contains(subset.subdomain) && subset.hasProtocol(of: entry)
+        }
+
+        /// The subsets that it is in.
+        fileprivate var subsets: [ServiceSubset] {
+            let protocols: Set<EndpointProtocol?> = [nil, EndpointProtocol(of: entry.instance)]
+            return subdomains.flatMap { name in protocols.map { ServiceSubset(subdomain: name, endpointProtocol: $0) } }
         }
 
         /// Includes the table slots that it may need.
@@ -32,10 +43,20 @@ package struct SiteCopy: Sendable {
     struct Service: Sendable {
         /// By the first label of their SRV targets.
         fileprivate(set) var instances: [String: Instance] = [:]
-        /// By subdomain. There are no zeros.
-        fileprivate(set) var healthyCounts: [String: Int] = [:]
+        /// There are no zeros.
+        fileprivate var resolvingCounts: [ServiceSubset: Int] = [:]
+        /// How many of those are preserved.
+        fileprivate var preservedCounts: [ServiceSubset: Int] = [:]
         /// Whether it did not fit in memory, so that its instances are unknown.
         fileprivate(set) var isOmitted: Bool = false
+
+        func resolves(_ subset: ServiceSubset) -> Bool { resolvingCounts[subset] != nil }
+
+        /// Returns the best condition of the instances in a subset.
+        func condition(of subset: ServiceSubset) -> InstanceCondition {
+            guard let count = resolvingCounts[subset] else { return .absent }
+            return count == preservedCounts[subset] ? .preserved : .healthy
+        }
     }
 
     private static let serviceBytes: Int = 384
@@ -95,7 +116,10 @@ package struct SiteCopy: Sendable {
             var service: Service = stored.take() ?? Service()
             changes.append((exchange(&service.instances[TreeLabel.uniqueHost(id)], with: new), -1))
             for case (let instance?, let sign) in changes where instance.entry.isAnswered {
-                for subdomain in instance.subdomains { service.healthyCounts.add(sign, to: subdomain) }
+                for subset in instance.subsets {
+                    service.resolvingCounts.add(sign, to: subset)
+                    if instance.entry.isPreserved { service.preservedCounts.add(sign, to: subset) }
+                }
             }
             if !service.instances.isEmpty { stored = service }
         }
@@ -115,8 +139,9 @@ package struct SiteCopy: Sendable {
     }
 }
 
-extension [String: Int] {
-    fileprivate mutating func add(_ amount: Int, to key: String) {
+extension Dictionary where Value == Int {
+    /// Changes a count, and removes it when it reaches 0.
+    mutating func add(_ amount: Int, to key: Key) {
         let sum: Int = self[key, default: 0] + amount
         self[key] = sum == 0 ? nil : sum
     }

@@ -1,6 +1,6 @@
 package import RegistryStore
 
-/// Chooses the site for a name that has no healthy local instance. DNS, explanations and the status all use it.
+/// Gives `InstanceSelection` the state of the peer sites. DNS, explanations and the status all use the result.
 struct SiteFailover {
     /// Why a site was passed over. The raw value follows its name in a sentence.
     enum Reason: String {
@@ -9,25 +9,52 @@ struct SiteFailover {
         case omitted = "exports the service, but it does not fit in this node's memory"
         case expired = "has been out of contact for longer than --peer-site-max-stale"
         case noInstance = "exports no healthy instance for this name"
+        case onlyPreserved = "exports only instances whose leases have expired"
     }
 
+    /// The conditions of the name's local instances.
+    let local: Set<InstanceCondition>
     private(set) var skipped: [(site: String, reason: Reason)] = []
     private(set) var chosen: (site: String, service: SiteCopy.Service)?
 
     /// - Parameter order: The policy's sites. The node's own is ignored, so that all sites can have the same policy.
-    init(of service: String, subdomain: String, order: [String], _ sites: PeerSites) {
-        let peers: [String: PeerSites.Peer] = sites.peers
-        for site in order where site != sites.local && chosen == nil {
-            if peers[site]?.isExpired != false {
-                skipped.append((site, peers[site] == nil ? .notFollowed : .expired))
-            } else if let found = peers[site]?.copy?.services.values[service], found.healthyCounts[subdomain] != nil {
-                chosen = (site, found)
-            } else if peers[site]?.copy?.omits(service) == true {
-                skipped.append((site, .omitted))
-            } else {
-                skipped.append((site, peers[site]?.copy == nil ? .notLoaded : .noInstance))
-            }
+    init(
+        of service: String, _ subset: ServiceSubset, local: Set<InstanceCondition>, order: [String], _ sites: PeerSites?
+    ) {
+        self.local = local
+        let peers: [String: PeerSites.Peer] = sites?.peers ?? [:]
+        let others: [String] = order.filter { $0 != sites?.local }
+        let found: [SiteCopy.Service?] = others.map { site in
+            peers[site]?.isExpired == false ? peers[site]?.copy?.services.values[service] : nil
         }
+        let conditions: [InstanceCondition] = found.map { $0?.condition(of: subset) ?? .absent }
+        let index: Int? = InstanceSelection.site(local: local, peers: conditions)
+        if let index, let content = found[index] { chosen = (others[index], content) }
+        skipped = zip(others, conditions).prefix(index ?? others.count).map { site, condition in
+            (site, condition == .preserved ? .onlyPreserved : Self.reason(lacking: service, peers[site]))
+        }
+    }
+
+    private static func reason(lacking service: String, _ peer: PeerSites.Peer?) -> Reason {
+        guard let peer else { return .notFollowed }
+        if peer.isExpired { return .expired }
+        guard let copy = peer.copy else { return .notLoaded }
+        return copy.omits(service) ? .omitted : .noInstance
+    }
+}
+
+/// Why none of a policy's sites could take a service's clients.
+package struct FailoverGap: CustomStringConvertible {
+    fileprivate let skipped: [(site: String, reason: SiteFailover.Reason)]
+
+    /// False if the policy lists only this node's site, as a policy that all sites share may.
+    package var listsOtherSites: Bool { !skipped.isEmpty }
+    package var followsAnySite: Bool { skipped.contains { $0.reason != .notFollowed } }
+
+    package var description: String {
+        guard listsOtherSites else { return "site failover has no target, because the policy lists only this site" }
+        return "site failover has no target, because "
+            + skipped.map { "\($0.site) \($0.reason.rawValue)" }.joined(separator: ", and ")
     }
 }
 
@@ -35,21 +62,27 @@ extension ViewState {
     /// A name with more members is assumed to have one with a host, so that it need not be walked.
     private static let maxTextOnlyMembers: Int = 64
 
-    /// Whether a name of a service returns a local instance other than through fail-open.
-    mutating func hasHealthyInstance(of service: String, at node: NameNode?, isInSubdomain: Bool) -> Bool {
+    /// Returns the conditions of the local instances that a name of a service has.
+    mutating func conditions(of service: String, _ subset: ServiceSubset, at node: NameNode?) -> Set<InstanceCondition>
+    {
+        let isInSubdomain: Bool = !subset.subdomain.isEmpty
         let filter = ViewTree.MemberFilter(omitsTags: !isInSubdomain)
         guard let node, let scope = tree.scope(of: node, filter: filter), tree.memberCount(in: scope) > 0 else {
-            return false
-        }
-        if tree.memberCount(in: scope) <= Self.maxTextOnlyMembers, let part = tree.members(below: node, filter: filter)
-        {
-            return part.elements.contains { $0.entry.isAnswered && $0.entry.host != ServiceHost.none }
+            return []
         }
         let key = ServiceKey(tenant: Domains.defaultTenant, name: service)
-        guard failing.isOpen(key) else { return true }
-        guard failOpenState(of: key)?.healthy != 0 else { return false }
-        guard isInSubdomain, let part = tree.members(below: node) else { return true }
-        return !part.isWhole || part.elements.contains(where: \.entry.isAnswered)
+        var all: Set<InstanceCondition> = []
+        if failing.isOpen(key) { all.insert(.failing) }
+        if preservedCounts[key] != nil { all.insert(.preserved) }
+        if all.isEmpty || healthyCount(of: key) > 0 { all.insert(.healthy) }
+        let mayDiffer: Bool = subset.endpointProtocol != nil || isInSubdomain && all.count > 1
+        guard mayDiffer || tree.memberCount(in: scope) <= Self.maxTextOnlyMembers,
+            let part = tree.members(below: node, filter: filter), part.isWhole
+        else { return all }
+        let entries = part.elements.lazy.map(\.entry).filter {
+            $0.host != ServiceHost.none && subset.hasProtocol(of: $0)
+        }
+        return Set(entries.map(\.condition))
     }
 
     /// Whether a name returns any local host, healthy or not.
@@ -76,15 +109,6 @@ extension ViewState {
         return updateReservations(holding: old.isEmpty ? own : [], releasing: old.isEmpty ? [] : own, retains: false)
             || sites != nil
     }
-
-    /// While a service fails open, a change of health leaves its responses cached, but it decides whether another site
-    /// is used. Returns whether any response may change.
-    mutating func invalidateSiteChoice(after change: Change) -> Bool {
-        guard sites != nil, let entry = change.current, change.previous?.isAnswered != entry.isAnswered,
-            let service = names.service(of: entry), tree.policies[service]?.failOpenPercent != nil
-        else { return false }
-        return invalidateService(of: entry)
-    }
 }
 
 extension DNSView {
@@ -95,10 +119,18 @@ extension DNSView {
     package func failoverSite(of service: String) -> String? {
         let service: String = service.lowercased()
         let name: [UInt8] = TreeName.join([KeyLayout.dnsLabel(service)], under: domains.defaultDomain)
-        guard let sites, let order = read({ $0.siteFailovers.values[service] }),
-            !inspect({ $0.hasHealthyInstance(of: service, at: names.node(of: name), isInSubdomain: false) })
-        else { return nil }
-        return SiteFailover(of: service, subdomain: "", order: order, sites).chosen?.site
+        guard let sites, let order = read({ $0.siteFailovers.values[service] }) else { return nil }
+        let local: Set<InstanceCondition> = inspect {
+            $0.conditions(of: service, .all, at: names.node(of: name))
+        }
+        return SiteFailover(of: service, .all, local: local, order: order, sites).chosen?.site
+    }
+
+    /// Returns nil if one of the sites has a healthy instance.
+    package func failoverGap(of service: String, order: [String]) -> FailoverGap? {
+        // Only a healthy site is chosen over preserved instances.
+        let failover = SiteFailover(of: service.lowercased(), .all, local: [.preserved], order: order, sites)
+        return failover.chosen == nil ? FailoverGap(skipped: failover.skipped) : nil
     }
 
     /// Returns the `failoverSite` of each service that has one.

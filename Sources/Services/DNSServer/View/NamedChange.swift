@@ -9,7 +9,8 @@ struct NamedChange {
     let addressBefore, addressAfter: ServiceHost?
     /// Whether the previous and the current entry resolve.
     let wasServed, isServed: Bool
-    /// Whether cached responses at the entry's names stay valid, unless its lease has changed.
+    /// Whether cached responses at the entry's names stay valid, unless its lease has changed. They depend on its
+    /// `InstanceCondition` too.
     let hasSameRecords: Bool
     /// See `Change.affectsPolicies`.
     let affectsPolicies: Bool
@@ -31,7 +32,8 @@ struct NamedChange {
         self.isServed = isServed
         affectsPolicies = change.affectsPolicies
         dynamic = change.isDynamic ? DynamicChange(change, names.domains) : nil
-        hasSameRecords = wasServed == isServed && change.hasSameRecordData
+        let staysInCondition: Bool = !isServed || change.previous?.condition == change.current?.condition
+        hasSameRecords = wasServed == isServed && staysInCondition && change.hasSameRecordData
         let isSameKey = change.previous.map(Self.isPlainKey) == true && change.current.map(Self.isPlainKey) == true
         if hasSameRecords || isSameKey {
             (released, reserved) = ([], [])

@@ -93,11 +93,8 @@ package final class UnavailableNames: Sendable {
         ///
         /// Readers don't take the lock, so call this after the entry has been inserted into the tree and before its old
         /// names are pruned. A name is then always in at least one of the two tables.
-        ///
-        /// - Parameter staysServed: Whether the entry resolves as before, as it does while its service is failing open.
-        ///   The tree's responses then stay valid.
         mutating func apply(
-            _ named: NamedChange, staysServed: Bool, _ tree: inout ViewTree, _ zones: ZoneTable, now: () -> Int64
+            _ named: NamedChange, _ tree: inout ViewTree, _ zones: ZoneTable, now: () -> Int64
         ) -> Bool {
             let previous: Entry? = named.change.previous.flatMap { $0.isUnavailable ? $0 : nil }
             let current: Entry? = named.change.current.flatMap { $0.isUnavailable ? $0 : nil }
@@ -109,7 +106,7 @@ package final class UnavailableNames: Sendable {
             }
             if let current { changed += count(current, sign: 1, &tree) }
             if let previous { changed += count(previous, sign: -1, &tree) }
-            return dropResponses(at: changed, staysServed: staysServed, &tree, zones)
+            return dropResponses(at: changed, &tree, zones)
         }
 
         /// Stops counting up to `count` removed instances. Returns whether that affects a negative TTL, or nil if none
@@ -118,7 +115,7 @@ package final class UnavailableNames: Sendable {
             let expired: [DepartedServices.Departure] = departed.expire(now: now, count: count)
             guard !expired.isEmpty else { return nil }
             let changed: [[UInt8]] = expired.flatMap { self.count($0.counts, at: $0.names, sign: -1, &tree) }
-            return dropResponses(at: changed, staysServed: false, &tree, zones)
+            return dropResponses(at: changed, &tree, zones)
         }
 
         /// A key that is nested too deeply to reserve a service's name counts as an instance of the name above it.
@@ -147,15 +144,13 @@ package final class UnavailableNames: Sendable {
                 + evicted.flatMap { count($0.counts, at: $0.names, sign: -1, &tree) }
         }
 
-        private mutating func dropResponses(
-            at changed: [[UInt8]], staysServed: Bool, _ tree: inout ViewTree, _ zones: ZoneTable
-        ) -> Bool {
+        private mutating func dropResponses(at changed: [[UInt8]], _ tree: inout ViewTree, _ zones: ZoneTable) -> Bool {
             for name in changed {
-                if !staysServed { tree.table.find(name)?.dropAnswers(&tree.retired, tree.epochs) }
+                tree.table.find(name)?.dropAnswers(&tree.retired, tree.epochs)
                 let zone: ServedZone? = zones.zone(containing: name, tree.table)
                 zone?.find(name, tree.table)?.node.dropAnswers(&tree.retired, tree.epochs)
             }
-            guard !changed.isEmpty, !staysServed else { return false }
+            guard !changed.isEmpty else { return false }
             lastChange = tree.upcomingChange
             return true
         }

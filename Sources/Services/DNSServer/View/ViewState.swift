@@ -17,6 +17,8 @@ package struct ViewState {
     /// Whether the registry has been loaded.
     var hasContent = true
     var failing = FailingInstances()
+    /// The instances of each service that resolve although their lease has expired. There are no zeros.
+    var preservedCounts: [ServiceKey: Int] = [:]
     var absent: AbsentInstances
     /// That of the configuration that the current zones were built with.
     var localities: LocalityMap
@@ -161,13 +163,10 @@ package struct ViewState {
         if named.change.isConfinement { return tree.applyConfinement(named.change) }
         let isVisible = named.affectsPolicies ? applyPolicyChange(named) : applyRecords(named)
         noteForFailOpen(named.change)
-        let staysServed: Bool = !isVisible && named.change.current.map { serves($0) } == true
         let now = clock.monotonicMilliseconds
         let changesZones: Bool = updateAbsentInstances(named, now: now)
-        let changesSite: Bool = invalidateSiteChoice(after: named.change)
         if unavailable == nil { tree.countUnavailableNames(after: named.change) }
-        return unavailable?.apply(named, staysServed: staysServed, &tree, zones, now: now) == true || isVisible
-            || changesZones || changesSite
+        return unavailable?.apply(named, &tree, zones, now: now) == true || isVisible || changesZones
     }
 
     private mutating func apply(_ change: DynamicChange) -> Bool {
