@@ -175,7 +175,8 @@ def collect(binary: Path, sources: Path) -> list[Metric]:
 
         # Some metrics have no samples until something has happened.
         servers.run(f"add web 192.0.2.1:80 --lease never --server {plain['http']}")
-        servers.run(f"policy web --site-failover a --server {follower['http']}")
+        for service in ("web", "missing"):
+            servers.run(f"policy {service} --site-failover a --server {follower['http']}")
         servers.run(f"lookup external.test --dns {full['dns']}")
         request(plain["etcd"], "/v2/keys/skydns/local/skydns/invalid?value=invalid", "PUT")
         servers.run(f"status --server {full['etcd']}")  # The TLS handshake fails: the certificate is self-signed.

@@ -237,9 +237,21 @@ groups:
         annotations:
           summary: "{{ $labels.service }} in {{ $labels.job }} has failed over to the site {{ $labels.peer }}"
           description: >-
-            The service has no healthy local instance, so its clients use another site.
+            The service has no healthy local instance, or is below its fail-open threshold, so its clients use another site.
             `regdns lookup --explain` shows why the local instances are omitted.
           runbook: docs/reference/alerts.md#regdnsservicefailedover
+
+      - alert: RegdnsFailoverTargetMissing
+        expr: max by (job, service) (regdns_site_failover_unavailable) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.service }} in {{ $labels.job }} has no site to fail over to"
+          description: >-
+            None of the sites in the service's policy has a healthy instance, so site failover would not help in an
+            outage. `regdns policy SERVICE` gives the reason for each site. Check that the other site runs the
+            service and lists it in `--export`, and that this node lists the site in `--peer-site`.
+          runbook: docs/reference/alerts.md#regdnsfailovertargetmissing
 
       - alert: RegdnsInstancesCritical
         expr: max by (job) (regdns_health_instances{state="critical"}) > 0

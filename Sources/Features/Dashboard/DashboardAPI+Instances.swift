@@ -10,11 +10,12 @@ extension DashboardAPI {
         let entries: [Entry] = registry.instances(namespace: namespace, service: name)
         let (routing, names) = (ServiceRouting(entries, routingSource), serviceNames(name, namespace))
         let policy: RoutingPolicy? = registry.policy(of: name, in: namespace)
+        let state: PolicyState? = policy.flatMap { served?.state(of: $0, service: name, in: namespace, registry) }
         let zones: ZoneGroups? = served.flatMap { ZoneGroups(entries, policy: policy, $0) }
         let address = ListAddress(.service, [("name", name), ("ns", pageRequest.namespaceParameter(namespace))])
         let content = ServicePage(
             pageRequest: pageRequest, service: name, names: names, policy: policy,
-            routing: routing, failoverSite: served?.failoverSite(of: name, in: namespace),
+            routing: routing, policyState: state ?? PolicyState(),
             loss: registry.downService(name, in: namespace),
             table: try await table(of: entries, at: address, pageRequest, service: (routing, names), zones: zones),
             changes: try await changeList([("service_name", name), ("limit", "10")], in: namespace, pageRequest))

@@ -500,6 +500,8 @@ paths:
       operationId: ListPolicies
       tags: [policies]
       summary: List routing policies
+      parameters:
+        - &explain-policy {name: explain, in: query, description: 'With the value true, adds failover_site and warnings', schema: {type: string}, example: 'true'}
       responses:
         <<: *tenant
         '200':
@@ -523,6 +525,8 @@ paths:
       operationId: GetPolicy
       tags: [policies]
       summary: Get the routing policy of a service
+      parameters:
+        - *explain-policy
       responses:
         <<: *tenant
         '200': &policy
@@ -1544,7 +1548,7 @@ components:
         key: {type: string, description: 'The key of the instance in the etcd API'}
         source: {type: string, description: 'The API or source that registered the instance; returned only if requested in fields'}
         dns: {type: boolean, description: 'Whether the instance resolves'}
-        standby: {type: boolean, description: 'Present with dns while failover omits the instance from the responses for its service'}
+        standby: {type: boolean, description: 'Present with dns while failover or site failover omits the instance from the responses for its service'}
         share: {type: number, description: 'Present with dns under a routing policy: the fraction of the A or AAAA responses for its service that have the instance first'}
         dns_reason: {type: string, description: 'Why the instance does not resolve'}
         dns_names: {$ref: '#/components/schemas/Names'}
@@ -1638,7 +1642,7 @@ components:
         cache_seconds: {type: integer, description: 'How much longer DNS caches may hold the drained addresses; absent in the list of drains'}
     Policy:
       type: object
-      description: 'A routing policy. The options apply in this order, and responses omit those that are off. Field names are case-sensitive'
+      description: 'A routing policy. Responses omit the options that are off. Field names are case-sensitive'
       additionalProperties: false
       properties:
         service: {type: [string, 'null'], description: 'The service name in lower case. In a request it is optional and must match the path'}
@@ -1646,13 +1650,15 @@ components:
           type: [array, 'null']
           maxItems: 16
           items: {type: string, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$', not: {enum: [any, 'off']}}
-          description: 'The sites to try, in order, for a name without a healthy local instance. Only for the default namespace'
+          description: 'The sites to try, in order, for a name that has no healthy local instance or is failing open. Only for the default namespace'
         fail_open: {type: [integer, 'null'], minimum: 1, maximum: 100, description: 'Ignore failed checks while fewer than this percentage of the instances are healthy'}
         failover: {type: [boolean, 'null'], description: 'Return only the best priority that has a healthy instance'}
         prefer_local: {type: [boolean, 'null'], description: 'Return the instances in the zone of the client, else in its region, else all'}
         min_local: {type: [integer, 'null'], minimum: 1, maximum: 100, description: 'Look beyond a zone or region while fewer than this percentage of its instances are healthy'}
         weighted: {type: [boolean, 'null'], description: 'Order A and AAAA records by weight'}
         max_answers: {type: [integer, 'null'], minimum: 1, maximum: 1000, description: 'The most addresses in a response'}
+        failover_site: {type: string, readOnly: true, description: 'With explain=true, the site that the service has failed over to on this node'}
+        warnings: {type: array, items: {type: string}, readOnly: true, description: 'With explain=true, why the policy cannot work on this node'}
       example: {weighted: true, max_answers: 2}
     DynamicRecord:
       type: object

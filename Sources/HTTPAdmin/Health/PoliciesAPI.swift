@@ -1,4 +1,5 @@
 package import APISupport
+package import DNSServer
 import HTTPServer
 import JSON
 package import RegistryStore
@@ -8,17 +9,25 @@ package import RegistryStore
 package struct PoliciesAPI: Sendable {
     private let registry: Registry
     private let writer: any RegistryWriter
+    private let served: ServedNames?
     private let maxPolicies: Int
 
     private static let failed: APIError = RoutingPolicy.rejected
     private static let unknown = "Policy not found"
+    /// The fields that only responses have. A request may repeat them, so that a client can send a response back.
+    private static let responseFields: Set<String> = ["service", "failover_site", "warnings"]
 
     /// - Parameters:
     ///   - writer: The target of writes: the registry, or the external store that it mirrors.
+    ///   - served: The source of the state that `?explain=true` adds.
     ///   - maxPolicies: The most policies in one namespace, unless `--namespace-capacity` is lower.
-    package init(registry: Registry, writer: any RegistryWriter, maxPolicies: Int = RoutingPolicy.maxPerNamespace) {
+    package init(
+        registry: Registry, writer: any RegistryWriter, served: ServedNames? = nil,
+        maxPolicies: Int = RoutingPolicy.maxPerNamespace
+    ) {
         self.registry = registry
         self.writer = writer
+        self.served = served
         self.maxPolicies = maxPolicies
     }
 
@@ -54,7 +63,6 @@ package struct PoliciesAPI: Sendable {
         return .json(.ok, Self.json(policy, of: service))
     }
 
-    /// Parses a request body. It may repeat the service name, so that a client can send a response back.
     private static func policy(in body: [UInt8], of service: String) throws(APIError) -> RoutingPolicy {
         if let named = try JSONMembers(parsing: body, failure: failed).string("service"),
             named.lowercased() != service.lowercased()
@@ -65,7 +73,7 @@ package struct PoliciesAPI: Sendable {
             throw failed.with(detail: "body: expected an object, got null")
         }
         do throws(RegistryError) {
-            return try RoutingPolicy(.object(fields.filter { $0.0 != "service" }))
+            return try RoutingPolicy(.object(fields.filter { !responseFields.contains($0.0) }))
         } catch {
             throw APIError(error, failing: failed.message)
         }
@@ -110,19 +118,31 @@ package struct PoliciesAPI: Sendable {
         guard let policy = registry.policy(of: service, in: invocation.namespace) else {
             throw Self.notFound(invocation)
         }
-        return .json(.ok, Self.json(policy, of: service))
+        return .json(.ok, json(policy, of: service, for: invocation))
     }
 
     private func list(_ invocation: Invocation) throws(APIError) -> HTTPResponse {
         try writer.checkContent(failing: "Failed to list policies")
         let entries = registry.range(namespace: invocation.namespace.with(.policies), lower: [], upper: nil).entries
-        let policies = RoutingPolicy.list(entries).map { Self.json($0.policy, of: $0.service) }
+        let policies = RoutingPolicy.list(entries).map { json($0.policy, of: $0.service, for: invocation) }
         return .json(.ok) { $0.member("policies", json: .array(policies)) }
     }
 
-    private static func json(_ policy: RoutingPolicy, of service: String) -> JSONValue {
+    /// Adds the policy's state if the request has `explain=true`. Earlier releases ignore the query, so no value fails.
+    private func json(_ policy: RoutingPolicy, of service: String, for invocation: Invocation) -> JSONValue {
+        let explains: Bool = invocation.call.query?.split(separator: "&").contains("explain=true") == true
+        let state: PolicyState? =
+            explains ? served?.state(of: policy, service: service, in: invocation.namespace, registry) : nil
+        return Self.json(policy, of: service, state: state ?? PolicyState())
+    }
+
+    private static func json(
+        _ policy: RoutingPolicy, of service: String, state: PolicyState = PolicyState()
+    ) -> JSONValue {
         var fields: [(String, JSONValue)] = [("service", .string(service.lowercased()))]
         if case .object(let options) = policy.json { fields += options }
+        if let site = state.failoverSite { fields.append(("failover_site", .string(site))) }
+        if !state.warnings.isEmpty { fields.append(("warnings", .array(state.warnings.map(JSONValue.string)))) }
         return .object(fields)
     }
 

@@ -34,7 +34,7 @@ package struct NativeAPIFeature: Feature {
         registry.addRecorder(caches)
         server.add(caches)
         HealthAPI(registry: registry, writer: writer, health: health, caches: caches).addRoutes(to: &routes)
-        PoliciesAPI(registry: registry, writer: writer).addRoutes(to: &routes)
+        PoliciesAPI(registry: registry, writer: writer, served: served).addRoutes(to: &routes)
         PrometheusAPI(registry: registry, writer: writer, cache: server.responses).addRoutes(to: &routes)
         RecordsAPI(registry: registry, writer: writer).addRoutes(to: &routes)
         DefinitionsAPI(registry: registry, writer: writer).addRoutes(to: &routes)

@@ -252,6 +252,17 @@ tests:
           - {labels: 'ALERTS{alertname="RegdnsSiteCopyFull", alertstate="firing", job="regdns", instance="a", peer="south", severity="warning"}', value: 1}
           - {labels: 'ALERTS{alertname="RegdnsServiceFailedOver", alertstate="firing", job="regdns", service="web", peer="south", severity="warning"}', value: 1}
 
+  - name: a service has no site to fail over to
+    interval: 1m
+    input_series:
+      - {series: 'regdns_site_failover_unavailable{job="regdns", instance="a", service="pay"}', values: 1x15}
+      - {series: 'regdns_site_failover_unavailable{job="regdns", instance="a", service="web"}', values: 1x3 stale}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 12m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RegdnsFailoverTargetMissing", alertstate="firing", job="regdns", service="pay", severity="warning"}', value: 1}
+
   - name: the DNS certificate expires
     interval: 1m
     input_series:

@@ -200,13 +200,16 @@ def run(check, folder):
 
 
 def site_series():
-    """Returns the metrics of a node that cannot reach the site west, and whose service web has failed over to south."""
+    """Returns the metrics of a node that cannot reach the site west. Its service web has failed over to south, which
+    lacks pay."""
     south = Trouble.server("south", "--site", "south", "--export", "web")
     Trouble.register(south, "web", 300)
     peers = f"south=http://{south.http},west=http://{ports(1)[0]}"
     east = Trouble.server("east", "--site", "east", "--peer-site", peers)
-    subprocess.run(["curl", "--silent", "--request", "PUT", "--json", '{"site_failover":["south"]}',
-                    f"http://{east.http}/api/v1/policies/web"], stdout=subprocess.DEVNULL, check=True, timeout=60)
+    for service in ("pay", "web"):
+        subprocess.run(["curl", "--silent", "--request", "PUT", "--json", '{"site_failover":["south"]}',
+                        f"http://{east.http}/api/v1/policies/{service}"], stdout=subprocess.DEVNULL, check=True,
+                       timeout=60)
     until(lambda: any(name == "regdns_site_failed_over" for name, _, _ in series(east.metrics)), 60)
     return series(east.metrics)
 

@@ -114,6 +114,15 @@ extension RegdnsClient {
         try await list("policies").map { ($0.text("service"), ServicePolicy($0)) }
     }
 
+    /// Returns the server's JSON for the policy of a service, or for all policies, with `failover_site` and `warnings`.
+    /// Earlier releases omit those.
+    package func explainedPolicies(of service: String?) async throws(RegdnsError) -> [JSONValue] {
+        let path: String = service.map(Self.policyPath) ?? "/api/v1/policies"
+        let (reply, link) = try await servers.send(.GET, path + "?explain=true")
+        guard reply.status != 404 else { return [] }
+        return service == nil ? try link.document(reply).elements("policies") : [try link.document(reply)]
+    }
+
     private static func policyPath(_ service: String) -> String { "/api/v1/policies/\(PercentEncoding.part(service))" }
 
     // MARK: Requests

@@ -2,6 +2,7 @@ import ArgumentParser
 import Basics
 import CommandSupport
 import RegistryClient
+import ServerRuntime
 import Settings
 
 /// `regdns get`: shows the instances of a service, or one of them.
@@ -15,6 +16,8 @@ struct GetCommand: AsyncParsableCommand {
             drain with its reason. Checks that have moved to another node are listed below it. IN DNS is 'standby' for \
             an instance that failover does not use at the moment. Under a routing policy, SHARE is how often an \
             instance comes first in the address responses for its service.
+
+            A failover to another site, and a policy that cannot work, are reported on standard error.
 
             Exits with status 1 if no instance matches.
             """,
@@ -49,6 +52,12 @@ struct GetCommand: AsyncParsableCommand {
         if !instances.isEmpty || client.format == .json {
             InstanceReport.print(instances, client.format, of: target?.service ?? name)
         }
+        let policy: PolicyStates = await PolicyStates(of: target?.service ?? name, api)
+        for site in policy.failoverSites.values {
+            StandardStreams.printError(
+                PlainText.oneLine("regdns: \(target?.service ?? name): has failed over to the site \(site)"))
+        }
+        policy.printWarnings()
         guard instances.isEmpty else { return }
         let down = try? await api.call { client throws(RegdnsError) in try await client.downServices() }
         if let service = down?.first(where: { $0.text("service_name") == name && $0.text("cause") != "unhealthy" }) {

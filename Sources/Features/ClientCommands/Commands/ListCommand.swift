@@ -12,7 +12,8 @@ struct ListCommand: AsyncParsableCommand {
         usage: "regdns list [<options>]",
         discussion: CommandHelp.discussion(
             """
-            NAME is the DNS name that resolves to the instances that are UP.
+            NAME is the DNS name that resolves to the instances that are UP. FAILED OVER TO is the site that it \
+            resolves to instead.
 
             --down lists the services that have no healthy instance. That includes those whose last instance expired, \
             was removed by a check or crashed under 'regdns run' in the past 24 hours.
@@ -27,13 +28,15 @@ struct ListCommand: AsyncParsableCommand {
 
     func run() async throws {
         if down { return try await listDown() }
-        let all = try await client.api().instances()
+        let api: APIClient = try client.api()
+        let all: [ServiceInstance] = try await api.instances()
+        let failovers: [String: String] = instances ? [:] : await PolicyStates(of: nil, api).failoverSites
         if instances {
             InstanceReport.print(all, client.format)
         } else {
-            ServiceReport.print(ServiceReport.services(of: all), client.format)
+            ServiceReport.print(ServiceReport.services(of: all), failoverSites: failovers, client.format)
         }
-        if all.isEmpty, client.format == .table {
+        if all.isEmpty, failovers.isEmpty, client.format == .table {
             let scope = client.namespace.map { "namespace \(PlainText.quoted($0))" } ?? "this namespace"
             StandardStreams.printError(
                 "regdns: no services are registered in \(scope); add one with 'regdns add SERVICE HOST:PORT'")

@@ -13,9 +13,12 @@ struct PolicyCommand: AsyncParsableCommand {
         usage: "regdns policy [<options>] [<SERVICE>]",
         discussion: CommandHelp.discussion(
             """
-            The given options change the service's routing policy, and the others keep their values. They apply in \
-            the order site-failover, fail-open, failover, prefer-local, weighted, max-answers. Turning off the last \
-            option deletes the policy.
+            The given options change the service's routing policy, and the others keep their values. Turning off the \
+            last option deletes the policy.
+
+            The site, the priority and the zone are chosen among the healthy instances. Fail-open then adds failing \
+            instances to that choice, and weighted and max-answers apply to the result. The command warns about a \
+            policy that cannot work.
 
             Without options, the command shows the policy, and exits with status 1 if there is none. Without \
             SERVICE, it lists all policies.
@@ -29,7 +32,8 @@ struct PolicyCommand: AsyncParsableCommand {
 
     @Option(
         help: ArgumentHelp(
-            "Without a healthy instance here, use the first of these sites that has one, or 'off'.", valueName: "SITES")
+            "Sites to try in order while this one has no healthy instance or is failing open, or 'off'.",
+            valueName: "SITES")
     )
     var siteFailover: [String] = []
 
@@ -101,12 +105,25 @@ struct PolicyCommand: AsyncParsableCommand {
             StandardStreams.printError(
                 "regdns: --min-local: affects only lookups that name a zone; add --prefer-local for the others")
         }
-        if !siteFailover.isEmpty { await warnIfNotFollowed(policy.failoverSites, api) }
+        guard policy != ServicePolicy() else { return }
+        if service.contains("*") {
+            StandardStreams.printError(
+                "regdns: \(PlainText.quoted(service)): is not a pattern, so the policy affects only a service with "
+                    + "exactly this name; set a policy for each service")
+        }
+        await PolicyStates(of: service, api).printWarnings()
+        let choosesByHealth: Bool = !policy.failoverSites.isEmpty || policy.failover || policy.prefersLocal
+        guard choosesByHealth || policy.failOpenPercent != nil, let status = try? await api.status() else { return }
+        if !siteFailover.isEmpty { warnIfNotFollowed(policy.failoverSites, status) }
+        if let preservation = status.member("facts")?.member("preservation")?.stringValue, preservation != "off" {
+            StandardStreams.printError(
+                "regdns: --preservation: only the node that owns a preserved lease ranks its instance below the "
+                    + "healthy ones; on the other nodes, it can delay a failover unless it has a health check")
+        }
     }
 
-    /// A misspelled site would otherwise be noticed only in an outage. Does nothing if the status is not readable.
-    private func warnIfNotFollowed(_ sites: [String], _ api: APIClient) async {
-        guard !sites.isEmpty, let status = try? await api.status() else { return }
+    /// A misspelled site would otherwise be noticed only in an outage.
+    private func warnIfNotFollowed(_ sites: [String], _ status: JSONValue) {
         let peers: [String] = status.elements("peer_sites").map { $0.text("site") }
         let followed: String = peers.isEmpty ? "no site" : peers.joined(separator: ", ")
         for site in sites where site != status.member("facts")?.text("site") && !peers.contains(site) {
@@ -119,6 +136,7 @@ struct PolicyCommand: AsyncParsableCommand {
     private func list(_ api: APIClient) async throws(UserError) {
         let policies = try await api.call { client throws(RegdnsError) in try await client.policies() }
         PolicyReport.print(policies, client.format)
+        if !policies.isEmpty { await PolicyStates(of: nil, api).printWarnings() }
         if policies.isEmpty, client.format == .table {
             StandardStreams.printError("regdns: no service has a routing policy; see 'regdns policy --help'")
         }

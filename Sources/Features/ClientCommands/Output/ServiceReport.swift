@@ -26,16 +26,29 @@ enum ServiceReport {
         }.sorted { $0.name < $1.name }
     }
 
-    static func print(_ services: [Service], _ format: OutputFormat) {
-        format.print(table: table(services), json: .array(services.map(json)))
+    /// - Parameter failoverSites: By the service's name in lower case. Those without a local instance appear only in
+    ///   the table, because a program may expect each service in the JSON to have one.
+    static func print(_ services: [Service], failoverSites: [String: String], _ format: OutputFormat) {
+        let remote: [Service] = Set(failoverSites.keys).subtracting(services.map { $0.name.lowercased() }).map {
+            Service(name: $0, tags: [], instances: 0, up: 0, dnsName: nil, health: nil)
+        }
+        let rows: [Service] = (services + remote).sorted { $0.name < $1.name }
+        var table: TextTable = table(rows)
+        if !failoverSites.isEmpty {
+            table.append(
+                [.init(title: "FAILED OVER TO")],
+                cells: rows.map { [.init(failoverSites[$0.name.lowercased()] ?? "-")] })
+        }
+        format.print(table: table, json: .array(services.map { json($0, site: failoverSites[$0.name.lowercased()]) }))
     }
 
-    private static func json(_ service: Service) -> JSONValue {
+    private static func json(_ service: Service, site: String?) -> JSONValue {
         var fields: [(String, JSONValue)] = [
             ("service_name", .string(service.name)), ("instances", .integer(service.instances)),
             ("up", .integer(service.up)), ("tags", .texts(service.tags)),
         ]
         if let dnsName = service.dnsName { fields.append(("dns_name", .string(dnsName))) }
+        if let site { fields.append(("failover_site", .string(site))) }
         return .object(fields + (service.health?.fields ?? []))
     }
 

@@ -105,7 +105,7 @@ extension HTMLWriter {
         }
     }
 
-    /// Adds a service's routing policy, with its options in the order in which they apply.
+    /// Adds a service's routing policy.
     mutating func policy(_ policy: RoutingPolicy) {
         var options: [String] = []
         if !policy.failoverSites.isEmpty {

@@ -1,3 +1,4 @@
+import DNSServer
 import RegistryStore
 
 /// The instances of one service: which of them DNS returns, and why it omits the others.
@@ -8,8 +9,7 @@ struct ServicePage {
     let names: [String]
     let policy: RoutingPolicy?
     let routing: ServiceRouting
-    /// The other site that the service's name resolves to.
-    let failoverSite: String?
+    let policyState: PolicyState
     let loss: DownService?
     let table: InstanceTable
     let changes: ChangeList
@@ -34,6 +34,7 @@ struct ServicePage {
         }
         if let loss { write(loss, into: &html) }
         if let policy { html.policy(policy) }
+        for warning in policyState.warnings { html.add(.p, .class("gap"), text: "Warning: \(warning).") }
         table.write(into: &html, ifEmpty: "This service has no registered instances.")
         html.add(.aside, .class("history"), .init(.ariaLabel, "Recent changes")) { html in
             html.add(.h2, text: "Recent changes")
@@ -55,7 +56,7 @@ struct ServicePage {
     }
 
     private var summary: String {
-        if let failoverSite { return "DNS returns the instances of the site \(failoverSite)" }
+        if let site = policyState.failoverSite { return "DNS returns the instances of the site \(site)" }
         guard let returned = routing.returned else { return "This service does not resolve." }
         let total: Int = table.list.total
         if names.isEmpty, returned > 0 {

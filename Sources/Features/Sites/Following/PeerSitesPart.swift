@@ -73,11 +73,23 @@ struct PeerSitesPart: Service, ServerPart {
                 "the policy of \(service) fails over to the site \($0), which is not a --peer-site of this node"
             }
         }
-        return Array(warnings.sorted().prefix(Self.maxWarnings))
+        let gaps: [String] = failoverGaps.filter(\.gap.followsAnySite).map { "\($0.service): \($0.gap)" }
+        return Array((warnings.sorted() + gaps).prefix(Self.maxWarnings))
+    }
+
+    /// The services whose policy lists other sites, none of which has a healthy instance. They are sorted.
+    private var failoverGaps: [(service: String, gap: FailoverGap)] {
+        view.siteFailovers.sorted { $0.key < $1.key }.compactMap { service, sites in
+            view.failoverGap(of: service, order: sites).flatMap { $0.listsOtherSites ? (service, $0) : nil }
+        }
     }
 
     func metrics() -> [MetricFamily] {
-        guard let maxBytes = followers.first?.maxBytes else { return [] }
+        let gaps: MetricFamily = .gauge(
+            "regdns_site_failover_unavailable",
+            "1 for each service whose policy lists other sites, none of which has a healthy instance.", by: "service",
+            failoverGaps.map { ($0.service, 1) })
+        guard let maxBytes = followers.first?.maxBytes else { return gaps.samples.isEmpty ? [] : [gaps] }
         let all: [PeerStatus] = followers.map(\.status)
         let now: Int64 = view.clock.monotonicMilliseconds()
         let states: [MetricSample] = all.flatMap { status in
@@ -111,6 +123,7 @@ struct PeerSitesPart: Service, ServerPart {
             MetricFamily(
                 "regdns_site_failed_over", .gauge, help: "1 for each service whose name resolves to a peer site.",
                 samples: targets),
+            gaps,
         ]
     }
 }
