@@ -119,6 +119,13 @@ import Testing
         #expect(try server.sendQuery(name, .a, tcp: true).numbers.count == 5)
     }
 
+    @Test func aWeightOfZeroComesLastInASample() throws {
+        let plan = SelectionPlan(
+            weights: [10, 10, 0, 0], isWeighted: true, limit: 3, additionals: Array(repeating: 0..<0, count: 4))
+        let starts = plan.draw(atMost: 64).selections.map { Array($0.prefix(2)) }
+        #expect(Set(starts) == [[0, 1], [1, 0]])
+    }
+
     @Test func failoverChoosesBeforeFailOpenWeightsAndTheLimitApply() throws {
         let server = try ViewHarness()
         try server.setPolicy("web", #"{"fail_open":50,"failover":true,"weighted":true,"max_answers":1}"#)

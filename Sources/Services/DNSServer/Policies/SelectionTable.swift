@@ -71,25 +71,30 @@ struct SelectionTable {
             return rotate(from: Self.scale(high, to: count), end: count, limit: limit, choose)
         }
         let first = search(Field.weightEnd, for: Self.scale(high, to: word(Field.weightEnd, of: count &- 1)), from: 0)
-        guard limit < count else {
-            // Candidates that are lighter than the first stay at the end.
-            return rotate(from: first, end: short(Field.equalWeightsEnd, of: first), limit: limit, choose)
-        }
-        let circle = word(Field.intervalEnd, of: count &- 1)
+        guard limit > 1 else { return choose(first) }
+        // Candidates that are lighter than the first stay at the end.
+        let end = short(Field.equalWeightsEnd, of: first)
+        guard limit < count else { return rotate(from: first, end: end, limit: limit, choose) }
+        let (circle, unit) = (word(Field.intervalEnd, of: count &- 1), SelectionPlan.unit)
         let start = first > 0 ? word(Field.intervalEnd, of: first &- 1) : 0
-        var point = start &+ Self.scale(low, to: word(Field.intervalEnd, of: first) &- start)
-        var candidate = first
-        var chosen = 0
-        while true {
-            choose(candidate)
-            chosen &+= 1
-            guard chosen < limit else { return }
-            point &+= SelectionPlan.unit
-            candidate = min(candidate &+ 1, count &- 1)
-            if point >= circle { (point, candidate) = (point &- circle, 0) }
+        let point = start &+ Self.scale(low, to: word(Field.intervalEnd, of: first) &- start)
+        func points(before position: Int) -> Int { min(limit, (position &- point &+ unit &- 1) / unit) }
+        let (equal, unwrapped) = (points(before: word(Field.intervalEnd, of: end &- 1)), points(before: circle))
+        sample(equal, from: point, candidate: first, choose)
+        sample(limit &- unwrapped, from: point &+ unwrapped &* unit &- circle, candidate: 0, choose)
+        sample(unwrapped &- equal, from: point &+ equal &* unit, candidate: end, choose)
+    }
+
+    /// Chooses the candidates at `points` points of the circle that are a unit apart. None is before `candidate`.
+    @inline(__always)
+    private func sample(_ points: Int, from start: Int, candidate lower: Int, _ choose: (Int) -> Void) {
+        var (point, candidate, remaining) = (start, lower, points)
+        while remaining > 0 {
             if word(Field.intervalEnd, of: candidate) <= point {
                 candidate = search(Field.intervalEnd, for: point, from: candidate)
             }
+            choose(candidate)
+            (point, candidate, remaining) = (point &+ SelectionPlan.unit, candidate &+ 1, remaining &- 1)
         }
     }
 
