@@ -105,6 +105,19 @@ class CopyTest(CommandTest):
         self.assertEqual(process.wait(), status, process.errors())
 
 
+class Leases(CopyTest):
+    def test_a_long_ttl_check_does_not_lengthen_the_lease_of_a_client_that_sends_heartbeats(self):
+        check = ("--check", "ttl:10m")
+        run, keep, asked = self.server(), self.server(), self.server()
+        self.run_program(run, options=check)
+        self.keep(keep, "web", "10.0.0.1:80", *check)
+        self.keep(asked, "web", "10.0.0.1:80", "--lease", "15m", *check)
+        self.regdns(keep, "add", "web", "10.0.0.2:80", "--id", "reporting", *check)
+        wait_for(lambda: run.instance("one"), "the program is registered")
+        self.assertEqual([server.instance("one")["ttl"] for server in (run, keep, asked)], [30, 30, 900])
+        self.assertEqual(keep.instance("reporting")["ttl"], 1200)
+
+
 class Copies(CopyTest):
     def test_a_copy_that_fails_leaves_the_instance(self):
         server = self.server()

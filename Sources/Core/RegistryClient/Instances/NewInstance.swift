@@ -2,8 +2,8 @@
 public struct NewInstance: Hashable, Sendable {
     /// How long a registration lives without a heartbeat.
     public enum Lease: Hashable, Sendable {
-        /// The server's default lease. An instance with an HTTP, TCP or gRPC check gets no lease, unless it is
-        /// registered with automatic heartbeats.
+        /// The server's default lease, which is none with an HTTP, TCP or gRPC check, and at least twice the TTL of a
+        /// TTL check. With automatic heartbeats, an instance that has any check gets 30 seconds instead.
         case usual
         /// A specific length, rounded up to whole seconds and clamped to the server's limits.
         case time(Duration)

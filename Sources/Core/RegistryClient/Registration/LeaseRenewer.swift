@@ -35,7 +35,8 @@ final class LeaseRenewer: Sendable {
 
     /// The assumed lease of a permanent instance, whose heartbeats only detect that it was lost.
     private static let permanentLease: Duration = .seconds(30)
-    /// The lease to request for an actively checked instance, which the server would otherwise make permanent.
+    /// The lease to request for an instance with checks. The server's default assumes that such an instance sends no
+    /// heartbeats: it is permanent with probes, and covers two reports of a TTL check.
     private static let checkedInstanceLease: Duration = .seconds(30)
     /// The longest time between attempts to register an ID that another instance has taken.
     private static let takenRetryDelay: Duration = .seconds(2)
@@ -83,9 +84,7 @@ final class LeaseRenewer: Sendable {
     ) async throws(RegdnsError) -> RegistrationResult {
         let fields: [(String, JSONValue)] = [("holder", .string(holder)), ("replace", .bool(replaces))]
         var desired = desired
-        if desired.lease == .usual, desired.checks.contains(where: \.isActive) {
-            desired.lease = .time(checkedInstanceLease)
-        }
+        if desired.lease == .usual, !desired.checks.isEmpty { desired.lease = .time(checkedInstanceLease) }
         let sent = client.time.now()
         let grant = try await client.registerOnce(desired, adding: fields)
         let roundTrip = client.time.now() - sent

@@ -22,7 +22,8 @@ struct AddCommand: AsyncParsableCommand {
 
             With --check, the instance resolves only while its checks pass. If the server probes it, it needs no \
             heartbeats, and has no lease unless you pass --lease or --keep. With only TTL checks it has a lease, \
-            which each report renews. By default it is at least twice the longest check TTL.
+            which each report renews. By default it is at least twice the longest check TTL. With --keep and any \
+            check, the default lease is 30s.
 
             The ID goes to standard output and notices go to standard error.
             """,
