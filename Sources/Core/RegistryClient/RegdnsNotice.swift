@@ -27,7 +27,7 @@ public struct RegdnsNotice: Hashable, Sendable, CustomStringConvertible {
         public static let idRegained = Kind(name: "idRegained")
         /// The instance was not removed, because another client keeps the same service and endpoint registered.
         public static let stillShared = Kind(name: "stillShared")
-        /// The server is too old to store a locality, and has registered the instance without it.
+        /// The locality is invalid, or the server is too old to store one. The instance is registered without it.
         public static let localityIgnored: Kind = Kind(name: "localityIgnored")
     }
 
@@ -65,7 +65,9 @@ public struct RegdnsNotice: Hashable, Sendable, CustomStringConvertible {
             case .idTaken: "waiting until the ID is free"
             case .idRegained: "the ID is free, and the instance is registered again"
             case .stillShared: "the instance stays registered, because another copy shares it"
-            case .localityIgnored: "\(server) ignored the locality; upgrade it, or use the metadata key \"zone\""
+            case .localityIgnored:
+                "\(server) ignored the locality; it must be REGION/ZONE or ZONE, and a server before 0.4.0 stores "
+                    + "only the metadata key \"zone\""
             default: "\(kind)"
             }
         return [id, failure?.description, what].compactMap { $0 }.joined(separator: ": ")

@@ -85,7 +85,7 @@ paths:
         - &status-filter {name: status, in: query, description: 'Filter by the effective status, which includes health; ALL matches every status', schema: {type: string}, example: ALL}
         - &tags-filter {name: tags, in: query, description: 'Comma-separated tags; an instance must have all of them', schema: {type: string}, example: v1}
         - &healthy {name: healthy, in: query, description: 'List only instances that are UP, not drained and have no critical check', schema: {type: boolean}}
-        - &locality {name: locality, in: query, description: 'List only the instances that prefer-local selects for a client in this REGION/ZONE or ZONE', schema: {type: string, pattern: '^([A-Za-z0-9._-]{1,63}/)?[A-Za-z0-9._-]{0,63}$'}}
+        - {name: locality, in: query, description: 'List only the instances that prefer-local selects for a client in this REGION/ZONE or ZONE', schema: {type: string, pattern: '^([A-Za-z0-9._-]{1,63}/)?[A-Za-z0-9._-]{0,63}$'}}
         - $ref: '#/components/parameters/fields'
         - $ref: '#/components/parameters/known'
       responses:
@@ -172,12 +172,12 @@ paths:
       summary: Deregister an instance
       description: With holder, removes that holder, and deregisters the instance only if it was the last.
       parameters:
-        - {name: exit_status, in: query, description: 'Other than 0 if the program crashed. Its service is then down if this was its last instance. Otherwise, under min_local, the instance is DOWN until its lease expires', schema: {type: integer, minimum: 0, maximum: 255}}
+        - {name: exit_status, in: query, description: 'Other than 0 if the program crashed. Its service is then down if this was its last instance. Otherwise, under min_local, the instance is DOWN until its lease expires. A value outside 0 to 255 is ignored with a warning', schema: {anyOf: [{type: integer}, {type: string}]}}
         - $ref: '#/components/parameters/holder'
       responses:
         <<: *tenant
         '200':
-          description: 'Success. The body is empty, or with holder an object whose holders field lists the remaining ones'
+          description: 'Success. The body is empty, or an object with any warnings and, with holder, the remaining holders'
           headers: &history-id {X-Regdns-History-Id: {description: 'The history entry of the delete, for an undo', schema: {type: string}}}
         '409': {$ref: '#/components/responses/Conflict'}
         '410': {$ref: '#/components/responses/Gone'}
@@ -265,7 +265,7 @@ paths:
         - *healthy
         - *status-filter
         - *tags-filter
-        - *locality
+        - {name: locality, in: query, description: 'List only the instances that prefer-local selects for a client in this REGION/ZONE or ZONE. Another value is ignored with a warning', schema: {type: string}}
         - $ref: '#/components/parameters/known'
       responses:
         <<: *tenant
@@ -280,7 +280,7 @@ paths:
                 required: [service_name, instances]
                 properties:
                   service_name: {type: string}
-                  warnings: {type: array, items: {type: string}, description: 'The unknown parameters, which were ignored'}
+                  warnings: {type: array, items: {type: string}, description: 'The unknown parameters and invalid values, which were ignored'}
                   instances: {type: array, items: {$ref: '#/components/schemas/Instance'}}
         '404': {$ref: '#/components/responses/NotFound'}
     delete:
@@ -423,7 +423,7 @@ paths:
         content: {application/json: {schema: {$ref: '#/components/schemas/CheckReport'}}}
       responses:
         <<: *tenant
-        '200': {$ref: '#/components/responses/Done'}
+        '200': {$ref: '#/components/responses/DoneWithWarnings'}
         '404': {$ref: '#/components/responses/NotFound'}
         '409': {$ref: '#/components/responses/Conflict'}
         '410': {$ref: '#/components/responses/Gone'}
@@ -707,7 +707,7 @@ paths:
               example: {key: /config/color, value: blue}
       responses:
         <<: *tenant
-        '200': {$ref: '#/components/responses/Done'}
+        '200': {$ref: '#/components/responses/DoneWithWarnings'}
         '403': {$ref: '#/components/responses/Full'}
         '409': {$ref: '#/components/responses/Conflict'}
         '410': {$ref: '#/components/responses/Gone'}
@@ -1311,6 +1311,7 @@ components:
       example: service_name,status,dns_names
   responses:
     Done: {description: 'Success; the body is empty'}
+    DoneWithWarnings: {description: 'Success. The body is empty, or an object whose warnings name the fields that were ignored'}
     NotModified: {description: 'Nothing but heartbeat times has changed since the response with this ETag'}
     Defined:
       description: The definition is stored; the status is 201 if it is new
@@ -1396,9 +1397,9 @@ components:
           description: 'The lease as seconds or a duration, unless ttl is set. never registers a permanent instance and overrides ttl. Other JSON types are ignored, as in Amalgam8'
         priority: {type: [integer, 'null'], minimum: 0, maximum: 65535, description: 'SRV priority; 0 selects the server default'}
         weight: {type: [integer, 'null'], minimum: 0, maximum: 65535, description: 'SRV weight; 0 is treated as 100'}
-        zero_priority: {type: [boolean, 'null'], description: 'Makes a priority of 1 count as exactly 0'}
-        zero_weight: {type: [boolean, 'null'], description: 'Makes a weight of 1 count as exactly 0'}
-        locality: &locality-field {type: [string, 'null'], pattern: '^([A-Za-z0-9._-]{1,63}/)?[A-Za-z0-9._-]{0,63}$', description: 'REGION/ZONE, or a zone in the region of the node'}
+        zero_priority: {description: 'true makes a priority of 1 count as exactly 0. A value that is not a Boolean is ignored with a warning'}
+        zero_weight: {description: 'true makes a weight of 1 count as exactly 0. A value that is not a Boolean is ignored with a warning'}
+        locality: {description: 'REGION/ZONE, or a zone in the region of the node. Any other value is ignored with a warning'}
         text: {type: [string, 'null'], maxLength: 1024, description: 'Content of the TXT record'}
         ttl_answer: {type: [integer, 'null'], minimum: 0, maximum: 2147483647, description: 'DNS TTL in seconds; 0 selects the server default'}
         checks: {type: [array, 'null'], maxItems: 16, items: {$ref: '#/components/schemas/Check'}, description: 'Health checks. The instance resolves only after each has passed'}
@@ -1474,7 +1475,7 @@ components:
         weight: {type: [integer, 'null'], minimum: 0, maximum: 65535, description: 'SRV weight; 0 means 0'}
         priority: {type: [integer, 'null'], minimum: 0, maximum: 65535, description: 'SRV priority; 0 means 0'}
         tags: {type: [array, 'null'], items: {type: [string, 'null']}, description: 'Replaces all tags'}
-        locality: *locality-field
+        locality: {type: [string, 'null'], pattern: '^([A-Za-z0-9._-]{1,63}/)?[A-Za-z0-9._-]{0,63}$', description: 'REGION/ZONE, or a zone in the region of the node'}
         ttl_answer: {type: [integer, 'null'], minimum: 0, maximum: 2147483647, description: 'DNS TTL in seconds; 0 selects the default'}
       example: {weight: 0}
     Registration:
@@ -1511,7 +1512,7 @@ components:
         health: {$ref: '#/components/schemas/Health'}
         locality: {type: string}
         holders: {type: array, items: {type: string}, description: 'All holders of the instance; present only if the request names one'}
-        warnings: {type: array, items: {type: string}, description: 'The unknown or conflicting fields of the request, which were ignored, and an endpoint that clients cannot reach'}
+        warnings: {type: array, items: {type: string}, description: 'The unknown, invalid or conflicting fields of the request, which were ignored, and an endpoint that clients cannot reach'}
         replaced:
           type: object
           description: The instance of another service that had the ID

@@ -56,34 +56,37 @@ package struct HealthAPI: Sendable {
     /// A larger report is not parsed on the event loop.
     private static let maxRepeatedReportBytes: Int = 4_096
 
-    private static func reported(in invocation: Invocation) throws(APIError) -> (state: HealthState, output: String) {
+    private typealias Report = (state: HealthState, output: String, warnings: [String])
+
+    private static func reported(in invocation: Invocation) throws(APIError) -> Report {
         let body = try optionalBody(of: invocation, failing: reportFailure)
         let output = try body?.string("output") ?? ""
         // Consul's reports name this field `status`. Clients that send other values in it must keep working.
-        let status: HealthState? = body?.any("status")?.stringValue.flatMap(HealthState.init)
-        let implied: HealthState = [.warning, .critical].first { $0 == status } ?? .passing
-        let text = try body?.string("state") ?? implied.rawValue
+        let status: JSONValue? = body?.any("state") == nil ? body?.any("status") : nil
+        let implied: HealthState? = [.passing, .warning, .critical].first { $0.rawValue == status?.stringValue }
+        let text = try body?.string("state") ?? (implied ?? .passing).rawValue
         guard let state = HealthState(rawValue: text), state != .maintenance else {
             throw APIError(
                 .badRequest, reportFailure,
                 detail: "state: \"\(text.prefix(64))\", expected passing, warning or critical")
         }
-        return (state, output)
+        guard let status, implied == nil else { return (state, output, []) }
+        return (state, output, [IgnoredInput.warning("status", status, expected: "passing, warning or critical")])
     }
 
     /// The fast path for a report that changes nothing. Returns nil for any other.
     private func tryRepeatReport(_ invocation: Invocation) throws(APIError) -> HTTPResponse? {
         guard invocation.call.body.count <= Self.maxRepeatedReportBytes else { return nil }
-        let (state, output) = try Self.reported(in: invocation)
+        let (state, output, warnings): Report = try Self.reported(in: invocation)
         let isDone: Bool = health.tryRepeatReport(
             check: invocation.parameters[1], of: invocation.parameters[0], in: invocation.namespace, state: state,
             output: output, if: { ScopedAccess.current?.scope.includes($0) != false })
-        return isDone ? HTTPResponse(status: .ok) : nil
+        return isDone ? .done(warnings: warnings) : nil
     }
 
     private func report(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let failure: String = Self.reportFailure
-        let (state, output) = try Self.reported(in: invocation)
+        let (state, output, warnings): Report = try Self.reported(in: invocation)
         try writer.checkContent(failing: failure)
         do throws(RegistryError) {
             // A report does not always pass through the writer.
@@ -96,7 +99,7 @@ package struct HealthAPI: Sendable {
             if case .invalid("check", _, _) = error { throw APIError(.notFound, failure, detail: response.detail) }
             throw response
         }
-        return HTTPResponse(status: .ok)
+        return .done(warnings: warnings)
     }
 
     private func drain(_ target: DrainRecord.Target, _ invocation: Invocation) async throws(APIError) -> HTTPResponse {

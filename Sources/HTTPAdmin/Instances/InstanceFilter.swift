@@ -1,6 +1,7 @@
 import APISupport
 import Basics
 import HTTPServer
+import JSON
 import RegistryStore
 
 /// The filters of the routes that list instances.
@@ -24,9 +25,11 @@ struct InstanceFilter {
         for item in items where seen.insert(item.name).inserted { try set(item.name, to: item.value) }
     }
 
-    /// Parses the query of `GET /api/v1/services/{name}`. Amalgam8 ignores it, so unknown parameters are only
-    /// warnings.
-    init(service: String, query: String?) throws(APIError) {
+    /// Parses the query of `GET /api/v1/services/{name}`. Amalgam8 ignores it, and 0.3.0 reads only `healthy`,
+    /// so unknown parameters and the invalid values of the others are only warnings.
+    ///
+    /// - Parameter instances: The service's instances. One from a source or an import can have any status.
+    init(service: String, query: String?, among instances: [Entry]) throws(APIError) {
         self.service = service
         var seen: Set<String> = []
         for parameter in query?.split(separator: "&") ?? [] {
@@ -35,15 +38,36 @@ struct InstanceFilter {
                 URLText.queryItems(String(parameter))?.first?.value ?? String(parameter.dropFirst(name.count + 1))
             guard seen.insert(name).inserted else { continue }
             switch name {
-            case "status", "tags": if !value.isEmpty { try set(name, to: value) }
-            case "healthy", "locality": try set(name, to: value)
-            case _ where warnings.count == Self.maxWarnings: break
+            case "healthy": try set(name, to: value)
+            case "status", "tags", "locality":
+                guard !value.isEmpty else { continue }
+                if let expected = Self.expectedForm(of: name, unlike: value, among: instances) {
+                    warnings.append(IgnoredInput.warning(name, .string(value), expected: expected))
+                } else {
+                    try set(name, to: value)
+                }
+            case _ where warnings.count >= Self.maxWarnings: break
             default:
                 warnings.append(
                     "unknown parameter \(PlainText.quoted(name)) was ignored; "
                         + "expected healthy, status, tags or locality"
                 )
             }
+        }
+    }
+
+    /// Returns what `status`, `tags` or `locality` should be, or nil if the value is valid.
+    private static func expectedForm(of name: String, unlike value: String, among instances: [Entry]) -> String? {
+        switch name {
+        case "status":
+            let isValid: Bool =
+                ["ALL", "UP", "STARTING", "OUT_OF_SERVICE"].contains(value.uppercased())
+                || ["DOWN", "UNKNOWN"].contains(value) || instances.contains { $0.instance?.status == value }
+            return isValid ? nil : "ALL, UP, STARTING, OUT_OF_SERVICE, DOWN or UNKNOWN"
+        case "tags":
+            let hasEmptyTag: Bool = value.split(separator: ",", omittingEmptySubsequences: false).contains("")
+            return hasEmptyTag ? "comma-separated tags" : nil
+        default: return Locality(value) == nil ? Locality.expectedForm : nil
         }
     }
 

@@ -63,10 +63,10 @@ struct InstanceLists: Sendable {
         -> HTTPResponse
     {
         let (name, namespace) = (invocation.parameters[0], invocation.namespace)
-        let filter = try InstanceFilter(service: name, query: invocation.call.query)
         try registry.checkSources(of: name, in: namespace)
         sources.add(.service(namespace, name.lowercased()))
         let entries: [Entry] = registry.instances(namespace: namespace, service: name)
+        let filter = try InstanceFilter(service: name, query: invocation.call.query, among: entries)
         guard !entries.isEmpty else {
             throw APIError(.notFound, Self.serviceFailure, detail: "service \"\(name)\" has no instances")
         }

@@ -136,7 +136,7 @@ package struct InstancesAPI: Sendable {
 
     private func deregister(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let failure = "Failed to deregister instance"
-        let exitStatus: UInt8 = try Self.exitStatus(of: invocation, failing: failure)
+        let (exitStatus, warnings): (UInt8, [String]) = Self.exitStatus(of: invocation)
         if exitStatus != 0 { WriteAuthor.current?.note = "exit status \(exitStatus)" }
         if let holder = try Self.holder(of: invocation, failing: failure) {
             let others: [String]
@@ -149,7 +149,10 @@ package struct InstancesAPI: Sendable {
             } catch {
                 throw APIError(error, failing: failure)
             }
-            return .json(.ok) { $0.member("holders", others) }
+            return .json(.ok) { json in
+                json.member("holders", others)
+                if !warnings.isEmpty { json.member("warnings", warnings) }
+            }
         }
         guard let entry = try await find(invocation.parameters[0], in: invocation.namespace, failing: failure) else {
             throw APIError(.gone, failure, detail: APIError.unknownInstanceDetail)
@@ -164,7 +167,7 @@ package struct InstancesAPI: Sendable {
         let intent = Intent.delete(namespace: invocation.namespace, key: entry.key, preconditions: [.exists])
         try await writer.apply([intent], failing: failure)
         await reportExit(of: entry, status: exitStatus)
-        return HTTPResponse(status: .ok).withHistoryID
+        return HTTPResponse.done(warnings: warnings).withHistoryID
     }
 
     private func reportExit(of entry: Entry, status: UInt8) async {
@@ -215,12 +218,10 @@ package struct InstancesAPI: Sendable {
         try RegistrationBody.holder(parameter("holder=", of: invocation), failing: message)
     }
 
-    private static func exitStatus(of invocation: Invocation, failing message: String) throws(APIError) -> UInt8 {
-        guard let text = parameter("exit_status=", of: invocation) else { return 0 }
-        guard let status = UInt8(text) else {
-            throw APIError(.badRequest, message, detail: "exit_status: \(PlainText.quoted(text)), expected 0 to 255")
-        }
-        return status
+    private static func exitStatus(of invocation: Invocation) -> (status: UInt8, warnings: [String]) {
+        let text: String = parameter("exit_status=", of: invocation) ?? "0"
+        if let status = UInt8(text) { return (status, []) }
+        return (0, [IgnoredInput.warning("exit_status", .string(text), expected: "0 to 255")])
     }
 
     /// Returns the value of one parameter. Others are ignored even if they are malformed, as in Amalgam8.

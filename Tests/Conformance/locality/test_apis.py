@@ -128,7 +128,7 @@ class Instances(ChangeTest):
         add(node, 2, service="db")
         self.assertEqual(listed("instances?locality=c"), ["db-2-1", "web-3-1"])
         self.assertEqual(listed("instances?locality=c&id=web-2-1"), [])
-        self.assertEqual(node.request("GET", "/api/v1/services/web?locality=a/b/c")[0], 400)
+        self.assertEqual(node.request("GET", "/api/v1/instances?locality=a/b/c")[0], 400)
 
     def test_the_service_page_groups_by_zone(self):
         fill(self.node, prefer_local=True)

@@ -141,6 +141,9 @@ struct ImportCommand: AsyncParsableCommand {
             StandardStreams.print(
                 JSONValue.object([("dry_run", .bool(isDryRun))] + counts + [("refusals", .array(rejections))]).line)
         }
+        for (line, text) in summary.warnings {
+            StandardStreams.printError(PlainText.oneLine("regdns: \(inputName):\(line): \(text)"))
+        }
         for rejection in summary.rejections {
             let name = rejection.name.map { "\($0): " } ?? ""
             StandardStreams.printError(

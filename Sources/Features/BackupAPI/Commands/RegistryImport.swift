@@ -26,6 +26,8 @@ struct RegistryImport {
         var counts: [Outcome: Int] = [:]
         /// The first `maxRejections` rejections.
         var rejections: [Rejection] = []
+        /// The first `maxRejections` fields that were ignored.
+        var warnings: [(line: Int, text: String)] = []
         /// The number of entries that expire unless they are renewed.
         var leases = 0
         /// The number of new drains that follow a new instance or key.
@@ -130,6 +132,9 @@ struct RegistryImport {
         if text == ExportFormat.endLine { return nil }
         do throws(SavedEntry.ParseError) {
             var entry = try SavedEntry(line: text)
+            summary.warnings += entry.warnings.prefix(Summary.maxRejections - summary.warnings.count).map {
+                (line.number, "\(entry.name): \($0)")
+            }
             if entry.lease.expires, let lease { entry.replaceLease(with: lease) }
             return entry
         } catch {

@@ -66,8 +66,7 @@ extension SavedEntry {
                 lease = .seconds(Int64(seconds))
             }
             try self.init(instance: instance, id: id?.stringValue, details: details, lease: lease)
-            checkNode = try Self.node("check_node", json)
-            checkHome = try Self.node("check_home", json)
+            try readNodes(json)
         } else if json.member("definition") != nil {
             self.init(kind: try Self.definition(json))
         } else if let key = try json.bytes("key") {
@@ -78,7 +77,9 @@ extension SavedEntry {
         } else if let kind = EntryID.Kind.apiRecords.first(where: { json.member($0.key.rawValue) != nil })?.key {
             self.init(kind: .apiRecord(kind, json.member(kind.rawValue) ?? .null))
         } else if let drain = json.member("drain") {
-            self.init(kind: .drain(try DrainRecord(exported: drain)))
+            var ignored: [String] = []
+            self.init(kind: .drain(try DrainRecord(exported: drain, warnings: &ignored)))
+            warnings = ignored
         } else if json.member("policy") != nil {
             self.init(kind: try Self.policy(json))
         } else if let record = json.member("record") {
@@ -145,10 +146,16 @@ extension SavedEntry {
         return key
     }
 
-    private static func node(_ field: String, _ json: JSONValue) throws(ParseError) -> String? {
-        guard let value = json.member(field) else { return nil }
-        guard let name = value.stringValue, !name.isEmpty else { throw .expected("the name of a node in \"\(field)\"") }
-        return name
+    private mutating func readNodes(_ json: JSONValue) throws(ParseError) {
+        func name(_ value: JSONValue) -> String? { value.stringValue.flatMap { $0.isEmpty ? nil : $0 } }
+        if let value = json.member("check_node") {
+            checkNode = name(value)
+            guard checkNode != nil else { throw .expected("the name of a node in \"check_node\"") }
+        }
+        if let value = json.member("check_home") {
+            checkHome = name(value)
+            if checkHome == nil { warnings.append(IgnoredInput.warning("check_home", value, expected: "a node")) }
+        }
     }
 
     private static func lease(_ json: JSONValue) throws(ParseError) -> Lease {
@@ -176,9 +183,15 @@ extension SavedEntry {
         var fields = [("service_name", .string(service)), ("instance_id", .string(id)), ("endpoint", endpoint)]
         // Only the HTTP API normalizes the status.
         fields.append(("status", .string(details == nil ? status.uppercased() : status)))
+        var ignored: [String] = []
         for (name, defaultValue) in Self.optionalFields {
-            // The server rejects a value of the wrong type.
-            if let value = instance.member(name), value != defaultValue { fields.append((name, value)) }
+            guard let value = instance.member(name), value != defaultValue else { continue }
+            if let warning = LenientField(rawValue: name)?.warning(for: value) {
+                ignored.append(warning)
+            } else {
+                // The server rejects a value of the wrong type.
+                fields.append((name, value))
+            }
         }
         let checks: [HealthCheck]
         do throws(RegistryError) {
@@ -190,6 +203,7 @@ extension SavedEntry {
         // As in the HTTP API, an instance that regdns probes needs no heartbeats.
         let isPermanent = lease == .serverDefault && checks.contains(where: \.isActive)
         self.init(kind: .instance(fields, details: details), lease: isPermanent ? .never : lease)
+        warnings = ignored
     }
 
     /// The optional fields of an instance, with their defaults.

@@ -1,3 +1,4 @@
+import APISupport
 import Basics
 import DNSWire
 import JSON
@@ -16,7 +17,8 @@ extension DrainRecord {
         return .object(fields)
     }
 
-    init(exported json: JSONValue) throws(SavedEntry.ParseError) {
+    /// - Parameter warnings: Gets one for each invalid field that is ignored.
+    init(exported json: JSONValue, warnings: inout [String]) throws(SavedEntry.ParseError) {
         let fields = ["instance", "host"].filter { json.member($0) != nil }
         guard fields.count == 1, let field = fields.first, let name = json.member(field)?.stringValue,
             let target = Target(field: field, name: name)
@@ -31,15 +33,18 @@ extension DrainRecord {
             since = time
         }
         self.init(target, reason: reason, since: since)
-        guard let isScoped = (json.member("scoped") ?? .bool(false)).boolValue else {
-            throw .expected("true or false in \"drain\".\"scoped\"")
+        if let value = json.member("service") {
+            owner = value.stringValue.flatMap { $0.isEmpty || field != "instance" ? nil : $0 }
+            if owner == nil {
+                warnings.append(IgnoredInput.warning("service", value, expected: "the service of a drained instance"))
+            }
         }
-        guard isScoped || json.member("service") != nil else { return }
-        guard field == "instance", let service = json.member("service")?.stringValue, !service.isEmpty else {
-            throw .expected("the service of the drained instance in \"drain\".\"service\"")
+        switch json.member("scoped") {
+        case nil, .bool(false)?: break
+        case .bool(true)? where owner != nil: service = owner
+        case let value?:
+            warnings.append(IgnoredInput.warning("scoped", value, expected: "false, or true together with service"))
         }
-        owner = service
-        if isScoped { self.service = service }
     }
 }
 

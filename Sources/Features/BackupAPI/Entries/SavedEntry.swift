@@ -61,6 +61,8 @@ struct SavedEntry: Sendable {
     var checkHome: String?
     /// `DirectoryMarker.services` of a directory with a TTL.
     var scopedServices: [String]?
+    /// The fields of the parsed line that were ignored (see `IgnoredInput`).
+    var warnings: [String] = []
 
     var id: EntryID {
         switch kind {

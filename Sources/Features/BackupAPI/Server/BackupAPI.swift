@@ -129,7 +129,7 @@ struct BackupAPI: Sendable {
             api: self, tenant: invocation.namespace, isLocalClient: invocation.call.isFromLocalProgram
         )
         .importEntry(entry)
-        return HTTPResponse(status: .ok)
+        return .done(warnings: entry.warnings)
     }
 
     private func restore(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {

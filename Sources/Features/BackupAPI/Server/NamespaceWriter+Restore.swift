@@ -85,7 +85,10 @@ extension NamespaceWriter {
             switch request {
             case .put(let entry, let id, let claimedID):
                 if let reason = exclusion(of: id, writing: entry) { return .success(.init(.skipped, reason: reason)) }
-                return .success(try await put(entry, claimedID: claimedID))
+                let result: RestoreResult = try await put(entry, claimedID: claimedID)
+                guard result.status == .ok, !entry.warnings.isEmpty else { return .success(result) }
+                let reasons: [String] = [result.reason].compactMap(\.self) + entry.warnings
+                return .success(RestoreResult(.ok, reason: reasons.joined(separator: "; ")))
             case .delete(let id):
                 if let reason = exclusion(of: id, writing: nil) { return .success(.init(.skipped, reason: reason)) }
                 return .success(try await delete(id))

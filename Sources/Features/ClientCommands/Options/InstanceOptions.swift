@@ -1,6 +1,7 @@
 import ArgumentParser
 import Basics
 import RegistryClient
+import RegistryStore
 import Settings
 
 /// The arguments that describe an instance in both `regdns add` and `regdns run`.
@@ -57,6 +58,12 @@ struct InstanceOptions: ParsableArguments {
                     what: "--metadata", why: "\(PlainText.quoted(metadata)) is not valid JSON",
                     remedy: #"use a value such as '{"zone": "a"}'"#)
             }
+        }
+        if let locality, !locality.isEmpty, Locality(locality) == nil {
+            // The server would only warn. The status is that of `regdns set`, whose value the server rejects.
+            throw UserError(
+                .refused, what: "--locality", why: "\(PlainText.quoted(locality)) is not a valid locality",
+                remedy: "expected \(Locality.expectedForm)")
         }
         instance.id = id
         instance.tags = tags

@@ -7,7 +7,8 @@ import RegistryStore
 extension Locality {
     /// Reads the `Locality` field of a service or node. Returns nil if it is absent or empty.
     static func read(from body: JSONMembers, status: HTTPStatus) throws(APIError) -> Locality? {
-        guard let fields = try body.object("Locality") else { return nil }
+        // A zero value of any type is accepted, as for a field that regdns does not know.
+        guard body.any("Locality")?.isZero == false, let fields = try body.object("Locality") else { return nil }
         try BodyFields.locality.validate(fields)
         let region: String = try fields.string("Region") ?? ""
         let zone: String = try fields.string("Zone") ?? ""

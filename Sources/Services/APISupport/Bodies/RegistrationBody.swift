@@ -8,7 +8,7 @@ package struct RegistrationBody: Sendable {
     let endpointType: String
     package let endpoint: String
     package let lease: LeaseSpec
-    private let leaseWarning: String?
+    private let fieldWarnings: [String]
     /// Upper case and never empty, except under `Rules.exactImport`.
     package let status: String
     let tags: [String]
@@ -50,13 +50,16 @@ package struct RegistrationBody: Sendable {
         let endpointType = try endpoint?.string("type") ?? ""
         let endpointValue = try endpoint?.string("value") ?? ""
         let lease = try LeaseSpec(fields)
-        leaseWarning = try lease.conflictWarning(fields)
+        let leaseWarning: String? = try lease.conflictWarning(fields)
         let status = try fields.string("status") ?? ""
         tags = try fields.strings("tags") ?? []
         instanceID = try fields.string("instance_id").flatMap { $0.isEmpty ? nil : $0 }
         priority = try SRVField("priority", marker: "zero_priority", in: fields)
         weight = try SRVField("weight", marker: "zero_weight", in: fields)
-        locality = try Locality.parse(fields.string("locality"), failing: Self.failed.message)
+        locality = fields.any("locality")?.stringValue.flatMap { Locality($0) }
+        fieldWarnings =
+            [leaseWarning, priority.warning, weight.warning].compactMap(\.self)
+            + LenientField.allCases.compactMap { $0.warning(for: fields.any($0.rawValue)) }
         text = try fields.string("text") ?? ""
         answerTTL = try fields.integer("ttl_answer", in: 0...Int64(Int32.max)).map(UInt32.init) ?? 0
         holder = try Self.holder(fields.string("holder"), failing: Self.failed.message)
@@ -133,9 +136,7 @@ package struct RegistrationBody: Sendable {
     }
 
     /// Returns the `warnings` of the response for the instance that was registered under `id`.
-    package func warnings(id: String) -> [String] {
-        unknownFields.warnings(id: id) + [leaseWarning, priority.warning, weight.warning].compactMap { $0 }
-    }
+    package func warnings(id: String) -> [String] { unknownFields.warnings(id: id) + fieldWarnings }
 
     /// Returns the store's request for a granted lease, which is nil for a permanent instance.
     package func leaseRequest(milliseconds: Int64?) -> LeaseRequest {
@@ -171,7 +172,7 @@ private struct SRVField: Sendable {
 
     init(_ name: String, marker: String, in fields: JSONMembers) throws(APIError) {
         value = try fields.integer(name, in: 0...65_535).map(Int.init)
-        switch (value, try fields.bool(marker) ?? false) {
+        switch (value, fields.any(marker)?.boolValue ?? false) {
         case (0?, false):
             value = nil
             warning = "\(name): 0 selects the default; for a \(name) of 0, send \"\(name)\":1,\"\(marker)\":true"
