@@ -20,7 +20,7 @@ authoritative+=,test_kea,test_transfer_content,test_transfer_protocol,test_incom
 integrations=integrations/test_clients,test_long_keys,test_prometheus,test_repeated_reads,test_warnings,test_docker_host
 backup=backup/test_restore,test_full_servers
 changes=changes/test_set,test_down,test_restore,test_history,test_history_nodes,test_undo
-changes+=,test_cache_time,test_restore_effects
+changes+=,test_cache_time,test_restore_effects,test_whole_policies
 locality=locality/test_dns,test_apis,test_drill,test_min_local
 sites=sites/test_policy_warnings,test_names,test_consul,test_links,test_access,test_drill,test_isolation
 

@@ -84,11 +84,11 @@ package struct PoliciesAPI: Sendable {
         try await fetchMissingParts(invocation, failing: failure)
         let entries: [Entry] = registry.policyEntries(of: invocation.parameters[0], in: invocation.namespace)
         guard !entries.isEmpty else { throw Self.notFound(invocation) }
-        // Redis allows a condition only in a batch of one write.
-        let conditions: [Precondition] = entries.count == 1 ? [.exists] : []
+        // The mirror of an external store may still show a policy that another node has deleted.
+        let required: Entry? = entries.count == 1 ? entries.first : nil
         do throws(RegistryError) {
             try await writer.apply(
-                entries.map { .delete(namespace: $0.namespace, key: $0.key, preconditions: conditions) })
+                RoutingPolicy.delete(of: invocation.parameters[0], in: invocation.namespace, requiring: required))
         } catch .preconditionFailed {
             throw Self.notFound(invocation)
         } catch {

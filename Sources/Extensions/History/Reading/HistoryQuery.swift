@@ -43,6 +43,17 @@ package struct HistoryQuery: Sendable {
         }
     }
 
+    /// Selects as many entries as possible between two others.
+    ///
+    /// - Parameter name: A `RecordedState.indexedName`.
+    package init(after id: HistoryID, before: HistoryID?, name: String, in tenant: Namespace) {
+        self.tenant = tenant
+        self.name = name
+        since = min(HistoryID(number: id.number + 1), .max)
+        self.before = before ?? .max
+        limit = Self.maxLimit
+    }
+
     static let timeForms: String = "a duration such as 30m, 24h or 7d, or an RFC 3339 time"
 
     /// Parses one of the `timeForms` to Unix milliseconds.

@@ -214,11 +214,7 @@ extension NamespaceWriter {
         let name = String(decoding: id.name, as: UTF8.self)
         switch id.kind {
         case .definition: return try await delete(KeyLayout.definitionKey(of: name), in: .definitions)
-        case .policy:
-            return try await commit {
-                .write(
-                    registry.policyEntries(of: name, in: tenant).map { .delete(namespace: $0.namespace, key: $0.key) })
-            }
+        case .policy: return try await commit { .write(RoutingPolicy.delete(of: name, in: tenant)) }
         case .record:
             guard let key = DynamicRecord.key(entryName: id.name) else {
                 throw Self.restoreError.with(detail: "name: expected the name, type and data of a record")

@@ -42,9 +42,11 @@ struct UndoAPI: Sendable {
                 detail: "the entry has only check results, the maintenance of a Consul node, discovered instances, "
                     + "or a service that was already down")
         }
-        let writer = UndoWriter(
-            NamespaceWriter(api: api, tenant: invocation.namespace, isLocalClient: invocation.call.isFromLocalProgram),
-            undoing: id, steps: steps)
+        let target = NamespaceWriter(
+            api: api, tenant: invocation.namespace, isLocalClient: invocation.call.isFromLocalProgram)
+        let policies: [String: PolicyUndo] = try await PolicyUndo.all(
+            in: steps, of: id, history, target.registry, tenant: target.tenant)
+        let writer = UndoWriter(target, undoing: id, steps: steps, policies: policies)
         for index in steps.indices {
             steps[index] = try writer.check(steps[index])
             if index % 100 == 99 { await Task.yield() }

@@ -21,6 +21,8 @@ struct UndoStep: Sendable {
     var reason: String?
 
     var after: RecordedState? { lastRecord.after }
+    /// The service, if the target is a part of its routing policy.
+    var policyService: String? { state.kind == .policy ? RoutingPolicy.service(ofKey: state.key) : nil }
 
     static func steps(of records: [HistoryRecord]) -> [UndoStep] {
         var steps: [UndoStep] = []

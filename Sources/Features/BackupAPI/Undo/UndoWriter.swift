@@ -18,12 +18,15 @@ struct UndoWriter: Sendable {
     private let id: HistoryID
     /// The keys of the entry's dynamic records.
     private let recordKeys: Set<[UInt8]>
+    /// The policies that the entry changed, by service.
+    private let policies: [String: PolicyUndo]
 
     private var registry: Registry { writer.registry }
     private var tenant: Namespace { writer.tenant }
 
-    init(_ writer: NamespaceWriter, undoing id: HistoryID, steps: [UndoStep]) {
+    init(_ writer: NamespaceWriter, undoing id: HistoryID, steps: [UndoStep], policies: [String: PolicyUndo]) {
         self.writer = writer
+        self.policies = policies
         self.id = id
         recordKeys = Set(steps.filter { $0.state.kind == .record }.map(\.state.key))
     }
@@ -34,10 +37,23 @@ struct UndoWriter: Sendable {
     /// Reverts the steps whose status is `ok`.
     func revert(_ steps: [UndoStep]) async -> [UndoStep] {
         var results: [UndoStep] = steps
-        let due: [Int] = steps.indices.filter { steps[$0].status == .ok }
+        var due: [Int] = []
+        // The first step of a policy reverts all of its parts.
+        var firstSteps: [String: Int] = [:]
+        for index in steps.indices where steps[index].status == .ok {
+            if let service = steps[index].policyService {
+                guard firstSteps[service] == nil else { continue }
+                firstSteps[service] = index
+            }
+            due.append(index)
+        }
         // The health of a Consul service depends on its node's checks.
         for isNode in [true, false] {
             await revert(steps, at: due.filter { (steps[$0].state.kind == .node) == isNode }, into: &results)
+        }
+        for index in steps.indices {
+            guard let first = steps[index].policyService.flatMap({ firstSteps[$0] }) else { continue }
+            results[index] = steps[index].with(results[first].status, results[first].reason)
         }
         return results
     }
@@ -100,6 +116,7 @@ struct UndoWriter: Sendable {
     // MARK: Planning
 
     private func plan(_ step: UndoStep, reusesLease: Bool = true) throws(APIError) -> (step: UndoStep, [Intent]) {
+        if let policy = step.policyService.flatMap({ policies[$0] }) { return try plan(step, of: policy) }
         let namespace: Namespace = tenant.with(step.state.kind.namespaceKind)
         let atKey: Entry? = registry.entry(namespace: namespace, key: step.state.key)
         let holder: Entry? = step.state.instance.flatMap { registry.entry(namespace: tenant, id: $0.id) }
@@ -118,7 +135,6 @@ struct UndoWriter: Sendable {
         }
         var (intents, warning): ([Intent], String?) = (entry.map { [Self.delete($0)] } ?? [], nil)
         if let before = step.before, let value = before.value {
-            if let policy = before.policy { _ = try writer.put(policy, of: RoutingPolicy.service(ofKey: before.key)) }
             if let record = before.record {
                 guard !hasNewerRecord(at: record.owner) else {
                     return (step.with(.conflict, "its name has newer records"), [])
@@ -138,6 +154,19 @@ struct UndoWriter: Sendable {
         }
         try ScopedAccess.require { access throws(RegistryError) in try access.check(intents) }
         return (step.with(.ok, warning), intents)
+    }
+
+    private func plan(_ step: UndoStep, of policy: PolicyUndo) throws(APIError) -> (step: UndoStep, [Intent]) {
+        let entries: [Entry] = registry.policyEntries(of: policy.service, in: tenant)
+        let current: PolicyUndo.Parts = PolicyUndo.parts(of: entries)
+        if current == policy.before { return (step.with(.unchanged), []) }
+        guard current == policy.after else {
+            return (step.with(.conflict, entries.isEmpty ? "it has been deleted since" : "it has changed since"), [])
+        }
+        if let options = policy.before.values.first { _ = try writer.put(options, of: policy.service) }
+        let intents: [Intent] = policy.intents(over: entries, in: tenant)
+        try ScopedAccess.require { access throws(RegistryError) in try access.check(intents) }
+        return (step.with(.ok), intents)
     }
 
     private static func isSame(_ a: RecordedState?, _ b: RecordedState?) -> Bool {

@@ -1,6 +1,8 @@
 package import HTTPServer
 package import RegistryStore
 
+/// Every write covers all parts of a policy, including those that this node lacks. Otherwise a part that another node
+/// wrote earlier would survive, and combine with the new ones into a policy that no client set.
 extension RoutingPolicy {
     package static let rejected: APIError = APIError(
         .badRequest, "Failed to set the policy", detail: "body: not a valid policy")
@@ -24,8 +26,7 @@ extension RoutingPolicy {
         // Names are stored in lowercase, which takes three bytes instead of two for letters such as `İ`.
         try Self.check(service: service, maxBytes: Self.maxNameBytes * 3 / 2)
         let namespace: Namespace = tenant.with(.policies)
-        let stored: [Entry] = registry.policyEntries(of: service, in: tenant)
-        if var limit, stored.isEmpty {
+        if var limit, registry.policyEntries(of: service, in: tenant).isEmpty {
             let capacity: Int = registry.namespaceCapacity
             if capacity >= 0 { limit = min(capacity, limit) }
             guard Self.hasFewerPolicies(than: limit, in: namespace, registry) else {
@@ -34,12 +35,19 @@ extension RoutingPolicy {
                     detail: "the namespace has reached its limit of \(limit) policies; delete one first")
             }
         }
-        return Part.allCases.compactMap { part in
+        return Part.allCases.map { part in
             let key: [UInt8] = Self.key(of: service, part: part)
-            guard let value = storedValue(of: part) else {
-                return stored.contains { $0.key == key } ? .delete(namespace: namespace, key: key) : nil
-            }
+            guard let value = storedValue(of: part) else { return .delete(namespace: namespace, key: key) }
             return .put(namespace: namespace, key: key, value: .bytes(value), lease: .permanent)
+        }
+    }
+
+    /// Returns the writes that delete a service's policy.
+    ///
+    /// - Parameter entry: A part that must still exist.
+    package static func delete(of service: String, in tenant: Namespace, requiring entry: Entry? = nil) -> [Intent] {
+        Part.allCases.map { key(of: service, part: $0) }.map {
+            .delete(namespace: tenant.with(.policies), key: $0, preconditions: $0 == entry?.key ? [.exists] : [])
         }
     }
 
