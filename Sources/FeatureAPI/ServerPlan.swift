@@ -37,6 +37,8 @@ package struct ServerPlan: Sendable {
     @Supplied package var advertisedAddress: String?
     /// The IP address that gossip binds. Nil for a standalone node.
     @Supplied package var gossipAddress: String?
+    /// The IP addresses that the settings of a source give for this machine.
+    @Supplied package var hostAddresses: [String] = []
     /// Completes the log message "registrations are stored …".
     @Supplied package var storageLocation: String
     /// The value of `--data-dir`, even if the registry is in an external store.

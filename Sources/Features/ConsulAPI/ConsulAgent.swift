@@ -1,3 +1,5 @@
+package import RegistryStore
+
 /// This server's identity in the Consul API: an agent that is also a server of its datacenter.
 package struct ConsulAgent: Sendable {
     /// This node's name. Services registered at this agent belong to this node.
@@ -17,12 +19,17 @@ package struct ConsulAgent: Sendable {
     static let consulVersion = "1.8.0"
     static let revision = "regdns"
 
-    package init(node: String, address: String, datacenter: String = "dc1", version: String, dnsTTL: UInt32 = 3_600) {
+    package init(
+        node: String, address: String, locality: Locality? = nil, datacenter: String = "dc1", version: String,
+        dnsTTL: UInt32 = 3_600
+    ) {
         self.node = node
         self.address = address
         self.datacenter = datacenter
         self.version = version
         self.dnsTTL = dnsTTL
-        members = ConsulMembers(local: ConsulMember(name: node, address: address))
+        var local = ConsulMember(name: node, address: address)
+        local.locality = locality
+        members = ConsulMembers(local: local)
     }
 }

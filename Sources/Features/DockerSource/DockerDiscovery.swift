@@ -1,4 +1,5 @@
 package import Discovery
+import HTTPClient
 import HealthChecks
 import Metrics
 import RegistryStore
@@ -13,6 +14,12 @@ package struct DockerDiscovery: DiscoverySource {
     package init?(_ values: SettingValues, environment: SourceEnvironment) throws(UserError) {
         guard let parsed = try DockerSourceConfiguration(values, hostName: environment.hostName) else { return nil }
         configuration = parsed
+    }
+
+    /// An engine that is reached over TCP may be on another machine.
+    package var hostAddresses: [String] {
+        guard configuration.origin.socketPath != nil else { return [] }
+        return [configuration.containers.address, configuration.hostAddress].compactMap(\.self)
     }
 
     package func makeSource(_ context: SourceContext) -> RunningSource {

@@ -1543,7 +1543,7 @@ components:
         zero_priority: {type: boolean, description: 'Present if the priority is exactly 0. priority is then 1'}
         zero_weight: {type: boolean, description: 'Present if the weight is exactly 0. weight is then 1'}
         locality: {type: string, description: 'The locality that the instance states, also through its metadata. It comes with dns too'}
-        dns_locality: {type: string, description: 'Present with dns if the settings of the node supply or complete the locality'}
+        dns_locality: {type: string, description: 'Present with dns if a network or a node supplies or completes the locality'}
         text: {type: string}
         ttl_answer: {type: integer}
         key: {type: string, description: 'The key of the instance in the etcd API'}

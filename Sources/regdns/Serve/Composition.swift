@@ -92,6 +92,7 @@ struct Composition: Sendable {
         server.add(dns.server.streams.map { DNSClientLimit(plan.dnsClientLimit, connections: $0.clientLimit) }, .dns)
         for index in features.indices { try await features[index].start(server, services) }
 
+        server.add(NodeLocator(server, dns: dns, writer: services.writer), .writers)
         let registry: Registry = server.registry
         server.add(ExpiryLoop(registry: server.cluster == nil ? registry : nil, others: server.deadlines))
         server.add(

@@ -16,6 +16,9 @@ package protocol DiscoverySource: Sendable {
     /// Warnings about the configuration, for the log, `regdns status` and `check-config`. The default is none.
     var warnings: [String] { get }
 
+    /// The IP addresses that the settings give for the machine that this node runs on. The default is none.
+    var hostAddresses: [String] { get }
+
     /// Validates the files that `makeSource` would read, for `check-config`, and returns warnings about them. The
     /// default checks nothing.
     func check() throws(UserError) -> [String]
@@ -26,6 +29,7 @@ package protocol DiscoverySource: Sendable {
 
 extension DiscoverySource {
     package var warnings: [String] { [] }
+    package var hostAddresses: [String] { [] }
     package func check() throws(UserError) -> [String] { [] }
 }
 

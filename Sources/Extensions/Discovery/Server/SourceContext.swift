@@ -26,7 +26,7 @@ package struct SourceContext: Sendable {
 
     init(_ server: Server, _ services: SharedServices) {
         node = server.context.node
-        address = Self.address(in: server.plan)
+        address = server.plan.sourceAddress
         logger = server.context.logs.logger("catalogs")
         registry = server.registry
         writer = services.writer
@@ -35,14 +35,6 @@ package struct SourceContext: Sendable {
         health = services.health
         cluster = server.cluster
         hasExternalStore = server.plan.store.isExternal
-    }
-
-    /// Prefers IPv4, and an address that other machines reach to one that only containers do.
-    private static func address(in plan: ServerPlan) -> String {
-        let all: [SocketEndpoint] = plan.dns.listen + plan.http.endpoints
-        let preferred = all.filter { ($0.host == "::" || !$0.host.contains(":")) && !ContainerBridges.contain($0.host) }
-        let address: String = plan.reachableAddress(among: preferred)
-        return address.hasPrefix("127.") ? plan.reachableAddress(among: all) : address
     }
 
     /// Creates the follower that writes the instances of `source` to the registry.

@@ -15,6 +15,7 @@ package struct SourceFeature<Source: DiscoverySource>: Feature {
         let namespaces: Set<Namespace>? = plan.isOpen ? Set(plan.dns.tenants.all.map(\.namespace)) : nil
         source = try Source(
             values, environment: SourceEnvironment(hostName: plan.hostName, reachableNamespaces: namespaces))
+        if let addresses = source?.hostAddresses { plan.hostAddresses += addresses }
     }
 
     package func warnings(_ values: SettingValues, plan: ServerPlan) -> [String] {

@@ -1,3 +1,5 @@
+import RegistryStore
+
 /// A regdns node as Consul clients see it: an agent that is also a server of the datacenter.
 package struct ConsulMember: Hashable, Sendable {
     /// The raw values are Serf's, which `/v1/agent/members` reports.
@@ -23,6 +25,8 @@ package struct ConsulMember: Hashable, Sendable {
     package var gossip: GossipEndpoint?
     /// The node's `--consul-node-meta`.
     package var meta: [String: String] = [:]
+    /// The node's `--locality`.
+    var locality: Locality?
 
     /// The address and port at which a member gossips.
     package struct GossipEndpoint: Hashable, Sendable {

@@ -1,4 +1,5 @@
 import APISupport
+import FeatureAPI
 import HTTPServer
 import HealthChecks
 import RegistryStore
@@ -57,7 +58,10 @@ actor MemberMonitor {
 
     private func apply(_ observed: [ConsulMember], gossip: ConsulMember.GossipEndpoint?) {
         let view = membership.view
-        let others = history.update(observed, records: records, now: clock.monotonicMilliseconds())
+        var others = history.update(observed, records: records, now: clock.monotonicMilliseconds())
+        for index in others.indices {
+            others[index].locality = NodeLocation(of: others[index].name, in: registry)?.locality
+        }
         members.update(
             others: others.filter { $0.status == .alive || view.state(of: $0.name) != .formerSelf },
             gossip: gossip ?? members.local.gossip)

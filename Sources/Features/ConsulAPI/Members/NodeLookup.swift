@@ -25,6 +25,7 @@ struct NodeLookup: Sendable {
         if node.isOfAgent { node.address = member.address }
         let meta = member.shownMeta
         node.meta = meta + node.meta.filter { pair in !meta.contains { $0.name == pair.name } }
+        node.locality = node.locality ?? member.locality
         node.agentStatus = member.status
         return node
     }

@@ -31,14 +31,21 @@ extension ServiceRecord {
         locality == nil ? meta : meta.filter { $0.name != InstanceAttributes.localityKey }
     }
 
+    /// Shows a member's locality as that of a service that has the member's address, and states no zone.
+    mutating func inheritLocality(ofMember node: NodeRecord) {
+        guard locality == nil, effectiveAddress == node.address, !hasZoneInMeta else { return }
+        locality = node.locality
+    }
+
+    private var hasZoneInMeta: Bool { meta.contains { $0.name == "zone" && Locality($0.text) != nil } }
+
     /// Stores the locality of a registration in `meta`. A service that states none gets that of its node.
     mutating func readLocality(_ body: JSONMembers, status: HTTPStatus, on node: NodeRecord) throws(APIError) {
         let key: String = InstanceAttributes.localityKey
         var mark: String? = try Locality.read(from: body, status: status)?.description
         if mark == nil, let inherited = node.locality, !meta.contains(where: { $0.name == key }) {
-            let hasZone: Bool = meta.contains { $0.name == "zone" && Locality($0.text) != nil }
             // A region without a zone completes the one in the metadata.
-            mark = (hasZone ? Locality(region: inherited.region, zone: "") : inherited)?.description
+            mark = (hasZoneInMeta ? Locality(region: inherited.region, zone: "") : inherited)?.description
         }
         if let mark { meta = [(key, mark)] + meta.filter { $0.name != key } }
     }

@@ -18,6 +18,7 @@ final class CatalogInstance {
         if node == nil, record.mirroredNode?.checks.status == .critical {
             self.record.derivedChecks.removeAll { $0.id == record.statusCheckID }
         }
+        if let node, node.agentStatus != nil, record.mirroredNode == nil { self.record.inheritLocality(ofMember: node) }
         // The failure is stored with each service, so it is known even if the member list lacks the agent.
         if record.agentFailedSince != nil { self.node.agentStatus = .failed }
     }

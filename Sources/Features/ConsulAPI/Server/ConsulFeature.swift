@@ -82,11 +82,9 @@ package struct ConsulFeature: Feature {
 
     /// Returns how this node describes itself to Consul clients. Each result has a member list of its own.
     private func makeAgent(_ plan: ServerPlan) -> ConsulAgent {
-        // Nodes that share a store have no gossip address, and their APIs may be on loopback.
-        let dns: [SocketEndpoint] = plan.store.externalName == nil ? [] : plan.dns.listen
-        let address: String = plan.reachableAddress(among: plan.http.endpoints + dns)
         let agent = ConsulAgent(
-            node: plan.runtime.node, address: address, datacenter: datacenter,
+            node: plan.runtime.node, address: plan.agentAddress, locality: plan.dns.localities.node,
+            datacenter: datacenter,
             version: BuildInfo.version, dnsTTL: plan.dns.ttl)
         agent.members.setLocalMeta(nodeMeta)
         return agent

@@ -112,7 +112,8 @@ extension ConsulAPI {
             node.name = existing.name
             if skipsUpdate {
                 node.address = existing.address
-                node.locality = existing.locality
+                // A member's `--locality` applies by address, so its services do not store it.
+                node.locality = changes.node(existing.name, in: namespace)?.locality
             }
         }
         // A running agent determines its own address.

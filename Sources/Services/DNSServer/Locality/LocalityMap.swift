@@ -1,12 +1,14 @@
 package import DNSWire
 package import RegistryStore
 
-/// Locates clients and instances by the node's settings.
+/// Locates clients and instances by the node's settings, and instances also by the addresses of the cluster's nodes.
 package final class LocalityMap: Sendable {
-    /// One value of `--locality-network`.
+    /// One value of `--locality-network`, or the address of a node.
     package struct Network: Sendable {
         package let network: IPNetwork
         package let locality: Locality
+        /// A node's address locates no client, and only an instance that no other network contains.
+        var isNodeAddress: Bool = false
     }
 
     package static let empty: LocalityMap = LocalityMap(node: nil, networks: [])
@@ -19,12 +21,18 @@ package final class LocalityMap: Sendable {
     let numbering: Int
     let networks: [Network]
     private let byZoneLabel: [String: [Locality]]
+    private let byNodeAddress: [UInt128: Locality]
 
     init(node: Locality?, networks: [Network]) {
         var localities: [Locality?] = [node]
         var numbers: [Locality: Int] = [:]
         var rows: [NetworkTable.Row] = []
+        var nodeAddresses: [UInt128: Locality] = [:]
         for row in networks {
+            guard !row.isNodeAddress else {
+                nodeAddresses[row.network.addressRange.lowerBound] = row.locality
+                continue
+            }
             let number: Int = numbers[row.locality] ?? localities.count
             if numbers.updateValue(number, forKey: row.locality) == nil { localities.append(row.locality) }
             rows.append((row.network.addressRange, number))
@@ -35,8 +43,18 @@ package final class LocalityMap: Sendable {
         table = NetworkTable(rows)
         numbering = localities.hashValue
         byZoneLabel = Dictionary(grouping: localities.compactMap(\.self), by: \.zoneLabel)
+        byNodeAddress = nodeAddresses
     }
 
+    /// Returns a map with the same settings, and these addresses of nodes.
+    func replacing(nodeAddresses: [IPAddress: Locality]) -> LocalityMap {
+        let rows: [Network] = nodeAddresses.compactMap { address, locality in
+            IPNetwork.parse("\(address)").map { Network(network: $0, locality: locality, isNodeAddress: true) }
+        }
+        return LocalityMap(node: node, networks: networks.filter { !$0.isNodeAddress } + rows)
+    }
+
+    /// Whether an address can give an instance a locality. That includes the addresses of nodes.
     var hasNetworks: Bool { !networks.isEmpty }
 
     /// Whether the node or a network is in a zone with this label.
@@ -46,7 +64,8 @@ package final class LocalityMap: Sendable {
 
     /// Returns the network that locates an address, for an explanation. O(networks).
     package func network(containing address: IPAddress) -> Network? {
-        networks.filter { $0.network.contains(address) }.max { $0.network.prefixLength < $1.network.prefixLength }
+        networks.filter { !$0.isNodeAddress && $0.network.contains(address) }
+            .max { $0.network.prefixLength < $1.network.prefixLength }
     }
 
     /// Returns the locality that an instance states, or else that of its address. Its zone is still bare if an etcd
@@ -77,13 +96,14 @@ package final class LocalityMap: Sendable {
 
     private func locality(ofHost host: ServiceHost) -> Locality? {
         guard hasNetworks else { return nil }
-        let number: Int =
-            switch host {
-            case .ipv4(let address): table.number(of: IPAddress(ipv4: address))
-            case .ipv6(let high, let low): table.number(of: IPAddress(high: high, low: low))
-            case .name, .none: 0
-            }
-        return number == 0 ? nil : clientLocalities[number]
+        let address: IPAddress
+        switch host {
+        case .ipv4(let number): address = IPAddress(ipv4: number)
+        case .ipv6(let high, let low): address = IPAddress(high: high, low: low)
+        case .name, .none: return nil
+        }
+        let number: Int = table.number(of: address)
+        return number == 0 ? byNodeAddress[address.bits] : clientLocalities[number]
     }
 }
 

@@ -1,5 +1,5 @@
 import Basics
-import DNSWire
+package import DNSWire
 package import Metrics
 import NIOCore
 package import RegistryStore
@@ -16,11 +16,24 @@ package final class DNSPart: Service, ServerPart {
         var waitBeforeServing: @Sendable () async -> Void = {}
     }
 
+    /// The two inputs of the view's configuration, which change independently.
+    private struct ViewInputs {
+        var settings: ViewConfiguration
+        var nodeAddresses: [IPAddress: Locality] = [:]
+
+        var combined: ViewConfiguration {
+            var view: ViewConfiguration = settings
+            view.localities = settings.localities.replacing(nodeAddresses: nodeAddresses)
+            return view
+        }
+    }
+
     package let server: DNSServerService
     private let listen: [SocketEndpoint]
     private let forwarding: any ForwardingProvider
     private let connectionLimiter: ConnectionLimiter
     private let state = Mutex(State())
+    private let viewInputs: Mutex<ViewInputs>
 
     /// Creates the server and its view. Call `bind` before `run`.
     ///
@@ -56,12 +69,22 @@ package final class DNSPart: Service, ServerPart {
             stubs: configuration.stubZones ? StubMatcher(view, layout: registry.layout) : nil,
             logger: context.logs.loggerForEventLoops("dns"))
         registry.addObserver(AliasLogger(view: server.view, logger: context.logs.loggerForEventLoops("dns")))
+        viewInputs = Mutex(ViewInputs(settings: view))
         listen = configuration.listen
         self.forwarding = forwarding
         connectionLimiter = context.connectionLimiter
     }
 
     package var view: DNSView { server.view }
+
+    /// Sets the localities of the instances that have a node's address. A change invalidates all cached responses.
+    package func locate(nodeAddresses: [IPAddress: Locality]) {
+        viewInputs.withLock { inputs in
+            guard inputs.nodeAddresses != nodeAddresses else { return }
+            inputs.nodeAddresses = nodeAddresses
+            view.use(inputs.combined)
+        }
+    }
 
     /// Opens the server's sockets.
     package func bind() async throws(UserError) {
@@ -116,7 +139,12 @@ package final class DNSPart: Service, ServerPart {
         let (recursion, changesRecursion) = try forwarding.recursion(after: change)
         guard changesResponses || changesRecursion else { return nil }
         let view = try DNSConfiguration(change.values).viewConfiguration(recursion: recursion)
-        return { [server] in server.use(view, allowRecursion: recursion.clients) }
+        return { [self] in
+            viewInputs.withLock { inputs in
+                inputs.settings = view
+                server.use(inputs.combined, allowRecursion: recursion.clients)
+            }
+        }
     }
 
     package func metrics() -> [MetricFamily] { DNSMetrics.families(of: server) }
