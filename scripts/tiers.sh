@@ -14,15 +14,16 @@ quick_regdns_suites+=(APIDescription DropInVariable OutputPage SettingValues Ten
 
 # `make test-more` runs only these files of these suites. `make test-long` runs all of their files.
 health=health/test_api,test_backup,test_cli,test_clones,test_consul,test_etcd_watch,test_moved_agent,test_policies,test_probes
-health+=,test_homes
+health+=,test_homes,test_preservation
 authoritative=authoritative/test_dnssec_validation,test_dnssec_presigned,test_dnssec_forwarding,test_tsig,test_updates
 authoritative+=,test_kea,test_transfer_content,test_transfer_protocol,test_incomplete_node,test_transfer_wildcards
 integrations=integrations/test_clients,test_long_keys,test_prometheus,test_repeated_reads,test_warnings,test_docker_host
 backup=backup/test_restore,test_full_servers
 changes=changes/test_set,test_down,test_restore,test_history,test_history_nodes,test_undo
 changes+=,test_cache_time,test_restore_effects,test_whole_policies
-sites=sites/test_policy_warnings,test_names,test_consul,test_links,test_access,test_drill,test_isolation
-locality=locality/test_dns,test_apis,test_drill,test_min_local,test_nodes
+locality=locality/test_dns,test_apis,test_drill,test_min_local,test_nodes,test_preservation
+sites=sites/test_names,test_consul,test_links,test_access,test_drill,test_isolation,test_preservation
+sites+=,test_policy_warnings
 
 # The conformance suites of each tier, in two lanes of about the same duration. `make test-long` runs the others.
 quick_lanes=('released xdp archive sites/test_failover' 'skydns amalgam8 compliance')
