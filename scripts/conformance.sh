@@ -3,7 +3,7 @@
 # as $CONFIGURATION and $INCREMENTAL select). Suites: skydns, amalgam8, amalgam8-clients, openapi, redis, eureka, consul,
 # docker, kubernetes, malformed, compliance, etcd, cluster, crash, health, resolver, authoritative, released, dashboard,
 # monitoring, xdp, lab, manual, archive, credentials, backup, integrations, membership, outages, changes,
-# locality and sites.
+# locality, sites and routing.
 # Others run only when named: images, container and engine, which start a Docker engine; ssdp, which needs root; peers,
 # which needs conda; small, which needs its own build; and limits and memory, which are slow.
 # SUITE/test_a,test_b selects files of a suite that uses unittest, and released/data or released/calls a part of `released`.
@@ -17,7 +17,7 @@ suites=("$@")
 [ ${#suites[@]} -gt 0 ] ||
     suites=(skydns amalgam8 amalgam8-clients openapi redis eureka consul docker kubernetes malformed compliance etcd
         cluster crash health resolver authoritative released dashboard monitoring xdp lab manual archive credentials
-        backup integrations membership outages changes locality sites)
+        backup integrations membership outages changes locality sites routing)
 python=$PWD/.venv/bin/python
 cases=$PWD/Tests/Conformance
 work=$(mktemp -d)
@@ -430,6 +430,9 @@ run_changes() { unittests changes 900; }
 run_locality() { unittests locality 600; }
 
 run_sites() { unittests sites 900; }
+
+# Random services under every combination of routing options.
+run_routing() { unittests routing 900 "REGDNS_SEED=$seed"; }
 
 # The limits of docs/reference/limits.md and Tests/LIMITS.md that a real server can reach, including its timeouts.
 run_limits() { unittests limits 1800; }

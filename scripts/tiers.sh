@@ -26,7 +26,7 @@ sites=sites/test_names,test_consul,test_links,test_access,test_drill,test_isolat
 sites+=,test_policy_warnings
 
 # The conformance suites of each tier, in two lanes of about the same duration. `make test-long` runs the others.
-quick_lanes=('released xdp archive sites/test_failover' 'skydns amalgam8 compliance')
+quick_lanes=('released xdp archive sites/test_failover' 'skydns amalgam8 compliance routing')
 more_lanes=(
     "malformed manual $health monitoring kubernetes amalgam8-clients $authoritative outages $locality"
     "openapi redis eureka consul resolver crash docker credentials $integrations $backup membership $changes $sites"
@@ -37,7 +37,7 @@ more_lanes=(
 unretried_tests='^((Backup|Fuzzing|Memberlist|Persistence|Simulation)Tests\.'
 unretried_tests+='|ReplicationTests\.(Joining|Overflow|Preservation|Rejoin|Replicator)Tests/'
 unretried_tests+='|RegdnsTests\.(BackupRestore|Data|ExportImport|FullDisk|LosslessExport)Tests/)'
-unretried_suites='^(backup|crash|malformed|openapi)(/|$)'
+unretried_suites='^(backup|crash|malformed|openapi|routing)(/|$)'
 # In other files, a test counts as a check for lost data if its name or title has one of these words, ignoring case.
 lost_data_words='restart|restor|surviv|reopen|persist|kill -9|life: kept'
 # Nothing is retried after output like this.
