@@ -10,7 +10,7 @@ struct ClientLocator {
     init(_ map: LocalityMap) {
         table = map.table.copy
         numbering = map.numbering
-        isUsed = map.hasNetworks
+        isUsed = map.locatesClients
     }
 }
 

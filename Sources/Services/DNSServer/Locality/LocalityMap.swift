@@ -54,8 +54,13 @@ package final class LocalityMap: Sendable {
         return LocalityMap(node: node, networks: networks.filter { !$0.isNodeAddress } + rows)
     }
 
-    /// Whether an address can give an instance a locality. That includes the addresses of nodes.
-    var hasNetworks: Bool { !networks.isEmpty }
+    /// Whether an address can give an instance a locality.
+    var locatesInstances: Bool { !networks.isEmpty }
+    /// Whether a client can have another locality than the node.
+    var locatesClients: Bool { clientLocalities.count > 1 }
+
+    /// The localities that clients can have here or at another node.
+    var knownLocalities: Set<Locality> { Set(networks.map(\.locality) + [node].compactMap(\.self)) }
 
     /// Whether the node or a network is in a zone with this label.
     func has(zone: String) -> Bool { byZoneLabel[zone] != nil }
@@ -95,7 +100,7 @@ package final class LocalityMap: Sendable {
     }
 
     private func locality(ofHost host: ServiceHost) -> Locality? {
-        guard hasNetworks else { return nil }
+        guard locatesInstances else { return nil }
         let address: IPAddress
         switch host {
         case .ipv4(let number): address = IPAddress(ipv4: number)

@@ -60,7 +60,7 @@ extension ViewState {
     }
 
     private func hasLocality(_ entry: Entry) -> Bool {
-        guard localities.hasNetworks else { return entry.instance?.locality != nil }
+        guard localities.locatesInstances else { return entry.instance?.locality != nil }
         return entry.registration.flatMap(localities.locality(of:)) != nil
     }
 }

@@ -45,15 +45,15 @@ extension ServedNames {
                     + "networks in --locality-network")
         }
         let zones: Set<Locality> = Set(located)
-        let unmatched: [String] = zones.subtracting(map.clientLocalities.compactMap(\.self)).map(\.description).sorted()
-        // Without networks, the other zones may have nodes of their own.
-        guard !unmatched.isEmpty, map.hasNetworks || unmatched.count == zones.count else { return warnings }
+        let unmatched: [String] = zones.subtracting(map.knownLocalities).map(\.description).sorted()
+        // Without networks, the other zones may have nodes that this one does not know.
+        guard !unmatched.isEmpty, map.locatesClients || unmatched.count == zones.count else { return warnings }
         let list: String =
             unmatched.prefix(Self.maxListedZones).joined(separator: ", ")
             + (unmatched.count > Self.maxListedZones ? " and others" : "")
         return warnings + [
             "no client is in the \(unmatched.count == 1 ? "zone" : "zones") \(list), because neither a "
-                + "--locality-network nor this node's --locality matches; correct the zone, or add its network"
+                + "--locality-network nor a node's --locality matches; correct the zone, or add its network"
         ]
     }
 }
