@@ -256,12 +256,23 @@ tests:
     interval: 1m
     input_series:
       - {series: 'regdns_site_failover_unavailable{job="regdns", instance="a", service="pay"}', values: 1x15}
-      - {series: 'regdns_site_failover_unavailable{job="regdns", instance="a", service="web"}', values: 1x3 stale}
     promql_expr_test:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 12m
         exp_samples:
           - {labels: 'ALERTS{alertname="RegdnsFailoverTargetMissing", alertstate="firing", job="regdns", service="pay", severity="warning"}', value: 1}
+
+  - name: the failover target is missing only during a deployment
+    interval: 1m
+    input_series:
+      - {series: 'regdns_site_failover_unavailable{job="regdns", instance="a", service="pay"}', values: 1x8 stale}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 8m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 12m
+        exp_samples: []
 
   - name: the DNS certificate expires
     interval: 1m
