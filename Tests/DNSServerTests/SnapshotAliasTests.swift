@@ -22,7 +22,8 @@ struct SnapshotAliasTests {
     @Test func onlyTheAliasesThatLeadToAChangeAreAffected() throws {
         let blue = Tenant(Namespace("blue"), domain: try OwnerName("blue.test"))
         let server = try ViewHarness { $0.otherTenants = [blue] }
-        let source = RecordSource(view: server.view, stubs: nil, deadlines: server.registry.deadlines, maxRRsetSize: 1)
+        let source = RecordSource(
+            view: server.view, stubs: nil, deadlines: server.registry.deadlines, leases: .empty, maxRRsetSize: 1)
         func names(_ texts: String...) throws -> Set<[UInt8]> { Set(try texts.map { try OwnerName($0).wire }) }
         var graph = NameDependencies()
         graph.set(.names(try names("b.blue.test")), of: try OwnerName("a.blue.test").wire)
@@ -38,8 +39,9 @@ struct SnapshotAliasTests {
     @Test func targetsBeyondTheLimitAreSkippedAndCounted() throws {
         let server = try ViewHarness()
         try server.apply((1...50).map { server.instanceIntent("web", $0) } + [server.instanceIntent("db", 51)])
-        let source = RecordSource(view: server.view, stubs: nil, deadlines: server.registry.deadlines, maxRRsetSize: 5)
-        let cache = AliasCache(maxSteps: 10, maxRRsetSize: 5)
+        let source = RecordSource(
+            view: server.view, stubs: nil, deadlines: server.registry.deadlines, leases: .empty, maxRRsetSize: 5)
+        let cache = AliasCache(maxSteps: 10, maxRRsetSize: 5, ttl: source.ttl)
         var lookup = Lookup(
             queryName: TreeName.root, type: .a, tenant: Domains.defaultTenant,
             inputs: LookupInputs(

@@ -9,11 +9,11 @@ import Testing
 
 @Suite struct ZoneSnapshotTests {
     @Test func heartbeatsAndMetadataChangeNothing() throws {
-        let server = try ViewHarness { $0.ttl = 300 }
+        let server = try ViewHarness { $0.ttl = 20 }
         let snapshotter = try server.makeSnapshotter()
         try server.register("web", "a", host: .ipv4(0x0A00_0001))
         let first = try snapshotter.snapshot()
-        #expect(first.records.allSatisfy { $0.ttl == 300 })
+        #expect(first.records.allSatisfy { $0.ttl == 20 })
         server.advance(seconds: 10)
         try server.register("web", "a", host: .ipv4(0x0A00_0001), type: "http", leaseSeconds: 60)
         #expect(snapshotter.refreshNow()?.changed == [])

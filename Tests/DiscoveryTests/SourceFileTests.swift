@@ -16,6 +16,14 @@ struct SourceFileTests {
             + "\(instance?.status ?? "") \(instance?.tags.joined(separator: ",") ?? "") \(metadata)"
     }
 
+    /// Releases ignored the field, so an invalid value must not reject the file.
+    @Test(arguments: [("30", 30), ("'30'", 30), ("0", 0), ("-1", nil), ("30s", nil), ("2147483648", nil)])
+    func readsTheTTL(text: String, expected: UInt32?) throws {
+        let file = try parse("instances:\n- {service_name: db, endpoint: {value: 'db:1'}, ttl_answer: \(text)}", .yaml)
+        #expect(file.items.map(\.registration.ttl) == [expected ?? 0])
+        #expect(file.ignoredFields.map(\.name) == (expected == nil ? ["ttl_answer"] : []))
+    }
+
     @Test func readsPriorityAndWeight() throws {
         let entry = "instances:\n- {service_name: db, endpoint: {value: '10.9.0.1:1'}, priority: 5, weight: "
         let item = try #require(try parse(entry + "9000}", .yaml).items.first)

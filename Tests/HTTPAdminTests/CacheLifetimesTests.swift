@@ -37,6 +37,17 @@ struct CacheLifetimesTests {
         #expect(try wait(1) == 5)
     }
 
+    @Test func theWaitEndsASecondAfterTheTTL() async throws {
+        try await register(1, ttls: 5)
+        let entry = try #require(fixture.registry.entry(namespace: .default, id: "1"))
+        let drainedAt = fixture.clock.registryClock.unixMilliseconds()
+        let waits = [0, 5_000, 999, 1].map { (step: Int64) in
+            fixture.clock.advance(milliseconds: step)
+            return caches.seconds(of: entry, leaseMilliseconds: nil, drainedAt: drainedAt)
+        }
+        #expect(waits == [5, 1, 1, 0])
+    }
+
     @Test func aFullTableNeverShortensTheWaitForALoweredTTL() async throws {
         for number in 1...3 { try await register(number, ttls: 100 * number, 5) }
         #expect(try [wait(1), wait(3)] == [300, 300])

@@ -136,7 +136,7 @@ package struct SourceItem: Hashable, Sendable {
     /// - Parameters:
     ///   - id: Stable across listings and unique in the namespace.
     ///   - metadata: Compact JSON, like `extra`.
-    ///   - dnsTTL: In seconds. With 0, DNS responses may be cached for the rest of the lease.
+    ///   - dnsTTL: In seconds. With 0, the server's `--ttl` applies, up to the rest of the lease.
     ///   - neighbor: An item whose attributes are shared if they are equal, as they usually are within a service.
     package init(
         namespace: Namespace = .default, service: String, id: String, endpointType: String = "tcp", endpoint: String,

@@ -6,6 +6,7 @@ struct IgnoredFields {
     private static let limit = 100
     private static let entryFields = [
         "service_name", "endpoint", "tags", "status", "metadata", "priority", "weight", "checks", "locality",
+        "ttl_answer",
     ]
     private static let endpointFields = ["type", "value"]
 

@@ -27,7 +27,7 @@ struct SourceFile: Hashable, Sendable {
             case duplicate
             /// A priority or weight of 0, which selects the default.
             case zero
-            /// A value that releases up to 0.3.0 ignored, and which therefore must not invalidate the file.
+            /// A value that an earlier release ignored, and which therefore must not invalidate the file.
             case invalid(String)
         }
 
@@ -89,6 +89,7 @@ struct SourceFile: Hashable, Sendable {
         for entry in entries {
             ignored.check(entry: entry.value, at: entry.location)
             if let problem = entry.localityProblem { ignored.add("locality", .invalid(problem), at: entry.location) }
+            if let problem = entry.ttlProblem { ignored.add("ttl_answer", .invalid(problem), at: entry.location) }
             do throws(Omission) {
                 items.append(try entry.item(in: namespace, targetPolicy: targetPolicy))
             } catch {
@@ -198,6 +199,7 @@ private struct FileEntry {
         var registration = item.registration
         registration.priority = try srvField("priority")
         registration.weight = try srvField("weight")
+        registration.ttl = ttl ?? 0
         if let locality { registration.instance = registration.instance?.replacing(locality: locality) }
         let health = InstanceHealth(checks: try checks(of: registration, targetPolicy))
         return SourceItem(namespace: namespace, registration: registration.withHealth(health))
@@ -208,6 +210,17 @@ private struct FileEntry {
     var localityProblem: String? {
         guard let member = value.member("locality"), member.stringValue != "", locality == nil else { return nil }
         return mismatch("locality", member, Locality.expectedForm).reason
+    }
+
+    /// The DNS TTL in seconds. As in the HTTP API, 0 selects the default.
+    private var ttl: UInt32? {
+        value.member("ttl_answer")?.unquotingInteger.int64Value.flatMap { Int32(exactly: $0) }
+            .flatMap { UInt32(exactly: $0) }
+    }
+
+    var ttlProblem: String? {
+        guard let member = value.member("ttl_answer"), ttl == nil else { return nil }
+        return mismatch("ttl_answer", member, "a number of seconds from 0 to \(Int32.max)").reason
     }
 
     /// Parses the entry's checks and verifies their targets.

@@ -39,19 +39,25 @@ package final class CacheLifetimes: ChangeRecorder, ServerPart {
     func seconds(of entry: Entry, leaseMilliseconds: Int64?, drainedAt: Int64) -> Int64 {
         let now: Int64 = clock.unixMilliseconds()
         let expiry: Int64 = state.withLock { state in
-            let usesDefault: Bool = leaseMilliseconds == nil && entry.registration?.ttl == 0
+            let usesDefault: Bool = InstanceTTL(entry).isDefault
+            let leaseExpiry: Int64 = leaseMilliseconds.map { min(now, drainedAt) + $0 } ?? .max
             return max(
                 min(now, drainedAt) + entry.longestTTLMilliseconds(lease: leaseMilliseconds, default: state.defaultTTL),
-                usesDefault ? state.formerDefaultExpiry : 0, state.expiries[entry.endpointHash] ?? 0,
+                usesDefault ? min(state.formerDefaultExpiry, leaseExpiry) : 0, state.expiries[entry.endpointHash] ?? 0,
                 state.overflowExpiries[entry.namespace] ?? 0)
         }
-        return (max(now, expiry) - now + 999) / 1000
+        return Self.seconds(until: expiry, now: now)
     }
 
     /// Returns how much longer caches may hold a host's address from instances that have since changed or left it.
     func formerSeconds(of host: ServiceHost, in namespace: Namespace) -> Int64 {
         let now: Int64 = clock.unixMilliseconds()
-        return (max(now, state.withLock { $0.expiries[host.hash(in: namespace)] ?? 0 }) - now + 999) / 1000
+        return Self.seconds(until: state.withLock { $0.expiries[host.hash(in: namespace)] ?? 0 }, now: now)
+    }
+
+    /// A cache that counts whole seconds uses a response for up to a second after its expiry, so 0 comes only then.
+    private static func seconds(until expiry: Int64, now: Int64) -> Int64 {
+        now - expiry >= 1000 ? 0 : max(1, (expiry - now + 999) / 1000)
     }
 
     package func record(_ batch: ChangeBatch, leases: (Change) -> (previous: LeaseTerms?, current: LeaseTerms?)) {
@@ -131,10 +137,8 @@ extension Entry {
         return hasher.finalize()
     }
 
-    /// Returns the longest TTL that the records can have: the instance's own or the default, limited by its lease.
     fileprivate func longestTTLMilliseconds(lease: Int64?, default seconds: UInt32) -> Int64 {
-        let own = 1000 * Int64(registration?.ttl ?? 0)
-        guard let lease else { return own > 0 ? own : 1000 * Int64(seconds) }
-        return min(own > 0 ? own : 1000 * Int64(Int32.max), lease)
+        let ttl: UInt32 = InstanceTTL(self).seconds(default: seconds)
+        return 1000 * Int64(InstanceTTL.longest(ttl, leaseMilliseconds: lease, default: seconds))
     }
 }

@@ -130,7 +130,9 @@ extension AnswerNotes {
         let left = context.deadlines.answerMilliseconds(slot, now: context.now)
         let seconds = left == .max ? left : (left + 999) / 1000
         if own > 0, own <= seconds { return "its TTL of \(own) s is set on the instance" }
-        if slot == LeaseDeadlines.none { return "its TTL of \(context.configuration.ttl) s is the default (--ttl)" }
+        if InstanceTTL(member.entry).isDefault, context.configuration.ttl <= seconds {
+            return "its TTL of \(context.configuration.ttl) s is the default (--ttl)"
+        }
         if left == .max { return "its lease does not expire" }
         if context.deadlines.isPreserved(slot) {
             return "its lease has expired but --preservation retains it, with a TTL of \(seconds) s"

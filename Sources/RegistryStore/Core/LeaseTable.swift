@@ -117,6 +117,8 @@ struct LeaseTable {
             namespace: namespace(slot))
     }
 
+    var allLengths: LeaseLengths { LeaseLengths(ids: ids, lengths: lengths) }
+
     /// The number of slots, including free ones.
     var slotCount: Int { ids.count }
 
@@ -241,7 +243,8 @@ struct LeaseTable {
         if touched != nil, isShared(slot), lengths[index] != length || isSuspended(slot) != suspended {
             touched?.insert(ids[index])
         }
-        lengths[index] = length
+        // A renewal must not copy the storage that a `LeaseLengths` shares.
+        if lengths[index] != length { lengths[index] = length }
         renewals[index] = now.unix &- age
         mark(slot, suspended: suspended)
         if !isOwnedLocally(slot) {

@@ -23,4 +23,17 @@ struct Column<Value> {
     }
 }
 
+extension Column where Value: Equatable {
+    /// Returns the indices that both columns have, and at which they differ. Chunks that they share are not read.
+    func indices(differingFrom other: Column) -> [Int] {
+        var found: [Int] = []
+        for (number, (own, others)) in zip(chunks, other.chunks).enumerated() where own != others {
+            for offset in 0..<min(own.count, others.count) where own[offset] != others[offset] {
+                found.append(number << Self.chunkBits + offset)
+            }
+        }
+        return found
+    }
+}
+
 extension Column: Sendable where Value: Sendable {}

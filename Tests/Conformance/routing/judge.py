@@ -94,7 +94,7 @@ def ttl_limits(instance):
     limits["preserved TTL"] = instance.lapsed and PRESERVED_TTL
     if not instance.own_ttl:
         limits["check"] = instance.check and instance.check_ttl
-        limits["--ttl"] = instance.source != "catalog" and SERVER_TTL
+        limits["--ttl"] = SERVER_TTL
     return {name: seconds for name, seconds in limits.items() if seconds}
 
 

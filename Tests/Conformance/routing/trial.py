@@ -102,7 +102,8 @@ class Trial:
             for view in TRANSFERRED_VIEWS:
                 ranking = Ranking(state.before_expiry(), view, local_only=True, prefer_local=False)
                 responses = {kind: Response("NOERROR", tuple(zone[view.name(service), kind])) for kind in FAMILIES}
-                self.report(service, view.name("web"), judge.selections(ranking, responses), prefix="in a transfer, ")
+                for violations in (judge.selections(ranking, responses), judge.ttls(ranking, responses)):
+                    self.report(service, view.name("web"), violations, prefix="in a transfer, ")
 
 
 def is_absent_zone_name(view, ranking, responses):

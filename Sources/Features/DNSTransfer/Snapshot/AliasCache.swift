@@ -26,15 +26,17 @@ final class AliasCache {
     /// The number of aliases that were not followed because no steps were left.
     private(set) var skippedCount = 0
     private let maxRRsetSize: Int
+    private let ttl: TransferTTL
     private var remainingSteps: Int
     private var results: [Key: Sections] = [:]
     private var recordCount = 0
     /// The target that is being resolved.
     private var current: [UInt8]?
 
-    init(maxSteps: Int, maxRRsetSize: Int) {
+    init(maxSteps: Int, maxRRsetSize: Int, ttl: TransferTTL) {
         remainingSteps = maxSteps
         self.maxRRsetSize = maxRRsetSize
+        self.ttl = ttl
     }
 
     /// See `Resolver.follow`.
@@ -62,7 +64,7 @@ final class AliasCache {
         }
         remainingSteps -= lookup.steps + found.answers.count
         (current, lookup.steps) = outer
-        found.answers = shortened(found.answers, types: types)
+        found.answers = shortened(found.answers.map(ttl.fixed), types: types)
         if recordCount > Self.maxRecords { (results, recordCount) = ([:], 0) }
         results[key] = found
         recordCount += 4 + found.answers.count
@@ -80,8 +82,7 @@ final class AliasCache {
             needed = sorted.prefix(maxRRsetSize).map(\.1)
         }
         let shortest = addresses.min { $0.ttl < $1.ttl }
-        let leased = addresses.first(where: \.hasOnlyLeaseTTL)
-        return records.filter { !types.contains($0.type) } + needed + [shortest, leased].compactMap(\.self)
+        return records.filter { !types.contains($0.type) } + needed + (shortest.map { [$0] } ?? [])
     }
 
     /// False if a host's addresses may come from a synthesized name, from a wildcard, or from another subtree with
@@ -95,9 +96,4 @@ final class AliasCache {
             && (zone.authority.serial == nil && !resolver.view.hasDynamicWildcards
                 || resolver.exactLocation(of: name) != nil)
     }
-}
-
-extension PlainRecord {
-    /// Whether the record has no TTL of its own, so that only its lease limits it in a response.
-    var hasOnlyLeaseTTL: Bool { ttl == UInt32(Int32.max) && deadlineSlot != LeaseDeadlines.none }
 }

@@ -35,16 +35,18 @@ struct RecordSource {
     let resolver: Resolver
     /// The limit on the records of an RRset with registrations.
     let maxRRsetSize: Int
+    let ttl: TransferTTL
     private let stubs: StubMatcher?
     private let deadlines: LeaseDeadlines
 
     /// - Parameter view: The view of a `ViewReplica`. It must not change while this value is in use.
-    init(view: DNSView, stubs: StubMatcher?, deadlines: LeaseDeadlines, maxRRsetSize: Int) {
+    init(view: DNSView, stubs: StubMatcher?, deadlines: LeaseDeadlines, leases: LeaseLengths, maxRRsetSize: Int) {
         self.stubs = stubs
         self.deadlines = deadlines
         self.maxRRsetSize = maxRRsetSize
         var lookup = Self.lookup(TreeName.root, tenant: nil, deadlines)
         resolver = view.resolver(view.base, stubs: stubs, &lookup)
+        ttl = TransferTTL(defaultSeconds: resolver.configuration.ttl, leases: leases)
     }
 
     /// The client has no address, so that it sees only the unrestricted tenants in a reverse zone.
@@ -184,7 +186,7 @@ struct RecordSource {
         }
         let index = result.rrsets.firstIndex { $0.type == type }
         var set = index.map { result.rrsets[$0] } ?? SnapshotRRset(type: type, ttl: .max, rdata: [])
-        for record in records { set.ttl = min(set.ttl, ttl(of: record)) }
+        for record in records { set.ttl = min(set.ttl, ttl.seconds(of: record)) }
         var size = set.rdata.reduce(0) { $0 + Self.recordOverhead + $1.count }
         let mayRepeat = records.count + set.rdata.count > 1
         var known = Set(set.rdata.map { Self.canonical($0, type) })
@@ -209,11 +211,6 @@ struct RecordSource {
                 .sorted { $0.key.lexicographicallyPrecedes($1.key) }.map(\.rdata)
         }
         result.rrsets[index] = set
-    }
-
-    /// In a response, only its lease limits a record that has no TTL of its own. A transfer uses the default TTL.
-    private func ttl(of record: PlainRecord) -> UInt32 {
-        record.hasOnlyLeaseTTL ? resolver.configuration.ttl : record.ttl
     }
 
     /// Lowercases the target in RDATA, because records that differ only in its case are duplicates (RFC 4343).

@@ -58,12 +58,14 @@ struct SnapshotBuilder {
             replica = ViewReplica(of: original, registry: registry, clock: clock, queue: queue)
             changes = replica?.catchUp()
         }
-        guard let view = replica?.view, var changes else { return nil }
+        guard let replica, var changes else { return nil }
+        let view: DNSView = replica.view
         let served = view.base.zones
         let stubZones = Set((stubs?.zoneNames ?? []).filter { served.number(of: $0.wire, view.table) != nil })
         if maxRRsetSize != self.maxRRsetSize || stubZones != self.stubZones { changes.affectsEverything = true }
         (self.maxRRsetSize, self.stubZones) = (maxRRsetSize, stubZones)
-        let source = RecordSource(view: view, stubs: stubs, deadlines: registry.deadlines, maxRRsetSize: maxRRsetSize)
+        let source = RecordSource(
+            view: view, stubs: stubs, deadlines: registry.deadlines, leases: replica.leases, maxRRsetSize: maxRRsetSize)
         apply(changes, source)
         return makeUpdate(source.resolver, awaitsSource: awaitsSource)
     }
@@ -105,7 +107,8 @@ struct SnapshotBuilder {
         guard !keys.isEmpty, let state = zones[apex] else { return }
         var table = state.table
         let number = source.resolver.zone(of: apex)
-        let aliases = AliasCache(maxSteps: AliasCache.maxSteps(nameCount: keys.count), maxRRsetSize: maxRRsetSize)
+        let aliases = AliasCache(
+            maxSteps: AliasCache.maxSteps(nameCount: keys.count), maxRRsetSize: maxRRsetSize, ttl: source.ttl)
         var context = RecordSource.Context(
             zone: state.zone, nameServers: state.nameServers, aliases: aliases, delegations: state.delegations)
         func records(_ key: [UInt8]) -> PackedName? {

@@ -15,7 +15,10 @@ final class ViewReplica {
     }
 
     let view: DNSView
+    /// The leases of the view's entries.
+    private(set) var leases: LeaseLengths = .empty
     private let original: DNSView
+    private let registry: Registry
     private let queue: ChangeQueue
     /// The state of the original that was copied last.
     private var configurationCount: UInt64?
@@ -25,6 +28,7 @@ final class ViewReplica {
 
     init(of original: DNSView, registry: Registry, clock: RegistryClock, queue: ChangeQueue) {
         self.original = original
+        self.registry = registry
         self.queue = queue
         // The zones are shared, and their names were hashed with this seed.
         view = DNSView(
@@ -40,7 +44,8 @@ final class ViewReplica {
     /// Applies everything that has happened to the original. Returns nil if the replica has missed changes, in which
     /// case it must be replaced.
     func catchUp() -> Changes? {
-        guard var batches = queue.take()?[...] else { return nil }
+        let (lengths, taken) = registry.leaseLengths { [queue] in queue.take() }
+        guard var batches = taken?[...] else { return nil }
         var changes = Changes(affectsEverything: copyConfigurationAndZones())
         copyKubernetesServices()
         var dynamicNames: [[UInt8]] = []
@@ -57,6 +62,10 @@ final class ViewReplica {
                 let isAddedOrRemoved = change.current == nil || change.previous == nil
                 if isAddedOrRemoved, TreeName.hasWildcardLabel(name) { changes.affectsEverything = true }
             }
+        }
+        for lease in lengths.resized(since: exchange(&leases, with: lengths)) {
+            let entries: [Entry] = registry.keys(of: lease)
+            view.readTree { tree in for entry in entries { tree.logChange(of: entry) } }
         }
         view.reclaim()
         // The first call loads the whole registry, which is not worth logging.

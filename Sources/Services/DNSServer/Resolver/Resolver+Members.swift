@@ -172,6 +172,6 @@ extension Resolver {
     }
 
     func ttl(of member: NameMember) -> UInt32 {
-        configuration.defaults.ttl(member.registration.ttl, member.entry.deadlineSlot)
+        InstanceTTL(own: member.registration.ttl, of: member.entry).seconds(default: configuration.ttl)
     }
 }

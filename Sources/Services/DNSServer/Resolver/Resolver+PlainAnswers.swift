@@ -17,7 +17,7 @@ extension Resolver {
         answer.answerCount = members.count
         if lookup.type == .a {
             answer.addresses = members.map {
-                .init(address: $0.address, ttl: defaults.ttl($0.ttl, $0.deadlineSlot), deadlineSlot: $0.deadlineSlot)
+                .init(address: $0.address, ttl: $0.ttl.seconds(default: defaults.ttl), deadlineSlot: $0.deadlineSlot)
             }
         } else {
             var writer = BodyWriter(queryName: lookup.queryName, expecting: 2 * members.count)
@@ -92,7 +92,7 @@ extension Resolver {
         offsets.reserveCapacity(members.count)
         for (member, target) in zip(members, targets) {
             let start = writer.begin(
-                owner: owner, at: Self.questionOffset, type: .srv, ttl: defaults.ttl(member.ttl, member.deadlineSlot),
+                owner: owner, at: Self.questionOffset, type: .srv, ttl: member.ttl.seconds(default: defaults.ttl),
                 deadlineSlot: member.deadlineSlot)
             writer.put16(UInt16(truncatingIfNeeded: defaults.priority(Int(priority))))
             writer.put16(weights.served(Int(member.weight)))
@@ -112,7 +112,7 @@ extension Resolver {
         for (number, (member, offset)) in zip(members, offsets).enumerated() {
             let owner = reaches ? [] : names.hostName(of: targets[number].name) ?? []
             let start = writer.begin(
-                owner: owner, at: reaches ? offset : nil, type: .a, ttl: defaults.ttl(member.ttl, member.deadlineSlot),
+                owner: owner, at: reaches ? offset : nil, type: .a, ttl: member.ttl.seconds(default: defaults.ttl),
                 deadlineSlot: member.deadlineSlot)
             writer.put32(member.address)
             writer.end(rdata: start)

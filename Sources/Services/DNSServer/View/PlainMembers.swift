@@ -7,7 +7,7 @@ struct PlainMember: Hashable, Sendable {
     fileprivate let treeIndex: ViewTree.Index
     /// Never 0.
     let address: UInt32
-    let ttl: UInt32
+    let ttl: InstanceTTL
     /// The slot of the lease's deadline in `LeaseDeadlines`, or `LeaseDeadlines.none` without a lease.
     let deadlineSlot: UInt32
     let port: UInt16
@@ -27,7 +27,7 @@ struct PlainMember: Hashable, Sendable {
         else { return nil }
         self.treeIndex = treeIndex
         self.address = address
-        ttl = registration.ttl
+        ttl = InstanceTTL(own: registration.ttl, of: entry)
         deadlineSlot = entry.deadlineSlot
         port = UInt16(truncatingIfNeeded: registration.port)
         self.priority = priority

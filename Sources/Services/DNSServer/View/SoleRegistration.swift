@@ -51,7 +51,7 @@ extension SoleRegistration {
         var weights = SRVWeights()
         weights.add(Int(member.weight), isExplicit: member.hasExplicitWeight)
         weight = weights.served(Int(member.weight))
-        ttl = defaults.ttl(member.ttl, member.deadlineSlot)
+        ttl = member.ttl.seconds(default: defaults.ttl)
         deadlineSlot = member.deadlineSlot
         self.nameLength = nameLength
     }

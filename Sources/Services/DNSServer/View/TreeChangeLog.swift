@@ -21,6 +21,13 @@ extension ViewTree {
         changeLog?.names.formUnion(names)
     }
 
+    /// Logs the names that have an entry's records, for a change that the entry itself does not show.
+    package mutating func logChange(of entry: Entry) {
+        for name in entryNames.possibleNames(of: entry) {
+            if let index = exactNode(of: name) { dropAnswers(from: index) }
+        }
+    }
+
     /// Updates `unavailableCounts`, and logs the names that it gains or loses.
     mutating func countUnavailableNames(after change: Change) {
         for case (let entry?, let sign) in [(change.current, 1), (change.previous, -1)] where entry.isUnavailable {

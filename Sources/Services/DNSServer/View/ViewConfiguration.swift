@@ -63,13 +63,6 @@ package struct RecordDefaults {
     let ttl: UInt32
     let priority: Int
 
-    /// Returns a record's TTL before it is capped by the lease. Without a stored TTL, a leased record is limited only
-    /// by its lease and others get the default.
-    func ttl(_ stored: UInt32, _ deadlineSlot: UInt32) -> UInt32 {
-        if stored > 0 { return min(stored, UInt32(Int32.max)) }
-        return deadlineSlot == LeaseDeadlines.none ? ttl : UInt32(Int32.max)
-    }
-
     func priority(_ stored: Int) -> Int { stored == 0 ? priority : stored }
 
     package func priority(of registration: Registration) -> Int { registration.srvPriority ?? priority }
