@@ -299,7 +299,7 @@ class DrainWait(CommandTest):
         server.register("web", "10.0.0.1:80", ttl_answer=2)
         start = time.monotonic()
         self.regdns(server, "drain", "web", "--wait")
-        self.assertGreaterEqual(time.monotonic() - start, 2)
+        self.assertGreaterEqual(time.monotonic() - start, 2 + 2)
         self.assertIn("no longer in DNS caches", self.regdns(server, "drain", "web", "--wait").stderr)
         self.assertIn("--wait: has no effect", self.regdns(server, "drain", "--wait", status=2).stderr)
 

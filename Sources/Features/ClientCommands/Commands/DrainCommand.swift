@@ -19,7 +19,7 @@ struct DrainCommand: AsyncParsableCommand {
             instance has been gone for 24 hours.
 
             DNS caches may hold a drained address until its TTL has passed. The command prints how long that is, and \
-            --wait waits that long.
+            --wait waits two seconds longer, because some proxies round a TTL up.
 
             Without a target, the command lists the drains.
             """,

@@ -14,9 +14,10 @@ struct RunCommand: AsyncParsableCommand {
         discussion: CommandHelp.discussion(
             """
             On SIGTERM, SIGINT or --stop-signal, the command deregisters the instance, waits until cached DNS \
-            responses have expired (--ttl), and then stops the program. A second signal skips the wait, and a third \
-            kills the program. SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2 and SIGWINCH are passed on. Signals that were \
-            ignored, as under nohup, stay ignored in the program, except for --stop-signal and SIGCHLD.
+            responses have expired (--ttl and two seconds), and then stops the program. A second signal skips the \
+            wait, and a third kills the program. SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2 and SIGWINCH are passed on. \
+            Signals that were ignored, as under nohup, stay ignored in the program, except for --stop-signal and \
+            SIGCHLD.
 
             The program keeps running while the registry is unreachable. Add a check, so that the instance resolves \
             only once the program is ready. If the server rejects the first registration, the command stops the \

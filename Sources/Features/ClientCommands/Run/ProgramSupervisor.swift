@@ -176,10 +176,11 @@ struct ProgramSupervisor {
             hasRegistrationEnded = true
             guard case .draining = phase else { return }
             guard wasRegistered, let ttl = instance.answerTTL else { return stopProgram() }
+            let wait: Duration = ttl + CacheNotice.margin
             notify(
-                "waiting \(DurationText.format(ttl)) for cached DNS responses to expire",
+                "waiting \(DurationText.format(wait)) for cached DNS responses to expire",
                 "send the signal again to stop the program now")
-            schedule(.ttlElapsed, after: ttl)
+            schedule(.ttlElapsed, after: wait)
         }
     }
 
