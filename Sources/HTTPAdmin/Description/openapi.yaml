@@ -1721,6 +1721,12 @@ components:
         authority: {type: array, items: {$ref: '#/components/schemas/Record'}}
         additional: {type: array, items: {$ref: '#/components/schemas/Record'}}
         why: {type: array, items: {$ref: '#/components/schemas/Reason'}}
+        endpoints:
+          type: array
+          items: {$ref: '#/components/schemas/AnswerEndpoint'}
+          description: >-
+            For an SRV query in a served domain, the addresses of up to 4,096 instances that the response is
+            drawn from, before max_answers limits it. Absent if the query failed, or the name is another namespace's
       example:
         name: web.skydns.local.
         type: A
@@ -1734,6 +1740,15 @@ components:
         why:
           - {what: domain, text: 'web.skydns.local is in the domain skydns.local, which is served from the registry.'}
           - {what: instance, text: 'web/i1 matches as an instance of the service; its TTL of 60 s is the time left on its lease.', key: /skydns/local/skydns/web/i1, id: i1, service: web}
+    AnswerEndpoint:
+      type: object
+      description: An address that a proxy can send requests to
+      additionalProperties: false
+      required: [address, priority, weight]
+      properties:
+        address: {type: string, description: 'IP:PORT, or only the IP address if the instance has no port. An IPv6 address is in brackets'}
+        priority: {type: integer}
+        weight: {type: integer, description: 'The weight as registered. The addresses of a host name share it'}
     Reason:
       type: object
       description: One step of the explanation

@@ -9,6 +9,8 @@ struct AnswerExplanation: Sendable {
     let message: Message
     let source: AnswerSource
     let reasons: [AnswerReason]
+    /// Nil unless an SRV query for the caller's own instances had a definite result.
+    var endpoints: [AnswerEndpoint]?
 }
 
 /// One human-readable reason for a response.

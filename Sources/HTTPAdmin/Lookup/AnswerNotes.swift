@@ -43,6 +43,8 @@ final class AnswerNotes: LookupObserver {
         var candidates: [Candidate] = []
         /// Maps each entry to its index in `candidates`.
         fileprivate var positions: [ObjectIdentifier: Int] = [:]
+        /// The addresses of the SRV and MX targets that are host names, by lowercased name.
+        var hostAddresses: [[UInt8]: [PlainRecord.Data]] = [:]
         var reasons: [AnswerReason] = []
         /// The texts of `reasons`, so that none is added twice.
         fileprivate var texts: Set<String> = []
@@ -201,6 +203,11 @@ final class AnswerNotes: LookupObserver {
             state.candidates[position].use = priority.map { .served(priority: $0, weights: weights) } ?? .answered
             state.candidates[position].records = Array(records)
         }
+    }
+
+    func note(addresses records: [PlainRecord], ofHost target: [UInt8]) {
+        let addresses: [PlainRecord.Data] = records.filter { Resolver.addressTypes.contains($0.type) }.map(\.data)
+        state.withLock { $0.hostAddresses[TreeName.folded(target)] = addresses }
     }
 
     func setPlacement(_ text: String, of member: NameMember) {

@@ -33,7 +33,7 @@ struct ExplainedLookup: Sendable {
 
     private func document(_ question: Question, _ explanation: AnswerExplanation) -> JSONValue {
         let message = explanation.message
-        return .object([
+        var fields: [(String, JSONValue)] = [
             ("name", .string(question.name.description)), ("type", .string(question.type.name)),
             ("rcode", .string(message.rcode.name)),
             ("authoritative", .bool(message.flags.contains(.authoritative))),
@@ -41,6 +41,15 @@ struct ExplainedLookup: Sendable {
             ("source", .string(explanation.source.rawValue)), ("answers", .records(message.answers)),
             ("authority", .records(message.authorities)), ("additional", .records(message.additionals)),
             ("why", .array(explanation.reasons.map(Self.reason))),
+        ]
+        if let endpoints = explanation.endpoints { fields.append(("endpoints", .array(endpoints.map(Self.endpoint)))) }
+        return .object(fields)
+    }
+
+    private static func endpoint(_ endpoint: AnswerEndpoint) -> JSONValue {
+        .object([
+            ("address", .string(endpoint.address)), ("priority", .integer(endpoint.priority)),
+            ("weight", .integer(endpoint.weight)),
         ])
     }
 

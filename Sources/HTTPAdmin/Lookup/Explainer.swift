@@ -44,8 +44,11 @@ final class Explainer: Sendable {
             let failure = Message(id: 0, flags: .response, rcode: .servFail, questions: [question])
             return AnswerExplanation(message: failure, source: .none, reasons: [])
         }
+        let source: AnswerSource = source(of: message, notes)
+        let hasEndpoints: Bool = question.type == .srv && [.registry, .zone].contains(source) && notes.isOwn
         return AnswerExplanation(
-            message: message, source: source(of: message, notes), reasons: reasons(message, question, notes, namespace))
+            message: message, source: source, reasons: reasons(message, question, notes, namespace),
+            endpoints: hasEndpoints ? notes.endpoints() : nil)
     }
 
     // MARK: Resolving

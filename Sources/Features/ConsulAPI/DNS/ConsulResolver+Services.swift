@@ -133,7 +133,9 @@ extension ConsulResolver {
             sections.answers.append(record.weighted(like: member))
             lookup.notes?.use(member, records: sections.answers.suffix(1))
             guard targets.insert(TreeName.folded(target)).inserted else { continue }
-            sections.additionals += addresses ?? resolvedAddresses(of: target, &lookup)
+            let found: [PlainRecord] = addresses ?? resolvedAddresses(of: target, &lookup)
+            lookup.notes?.note(addresses: found, ofHost: target)
+            sections.additionals += found
         }
         return sections
     }

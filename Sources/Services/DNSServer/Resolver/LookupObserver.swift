@@ -37,6 +37,7 @@ package protocol LookupObserver: AnyObject, Sendable {
     func note(_ name: [UInt8], aliasOf target: [UInt8])
     func note(alias name: [UInt8], to target: [UInt8], isShown: Bool)
     func note(target: [UInt8], route: NameRoute, answer: ExternalAnswer)
+    func note(addresses: [PlainRecord], ofHost target: [UInt8])
     func note(unresolved target: [UInt8], route: NameRoute)
 
     // MARK: Registrations and policies

@@ -205,7 +205,9 @@ extension Resolver {
         lookup.dependsOnOthers = true
         let notes = lookup.suspendNotes()
         defer { lookup.notes = notes }
-        sections.additionals += localAddresses(of: target, &lookup) ?? externalAddresses(of: target, &lookup)
+        let addresses: [PlainRecord] = localAddresses(of: target, &lookup) ?? externalAddresses(of: target, &lookup)
+        notes?.note(addresses: addresses, ofHost: target)
+        sections.additionals += addresses
     }
 
     /// Returns the SRV or MX target, with `targetStrip` applied. This is the member's own name in host name form if its
