@@ -44,6 +44,21 @@ import Testing
         if names.path != "pay/i1/x1" { #expect(try server.numbers(names.name) ?? [] == []) }
     }
 
+    @Test(arguments: [
+        ("pay/_site/west/shop/x1", "west._site.pay"), ("pay/_SITE/west/x1", "west._site.pay"),
+        ("pay/_zone/a", "a._zone.pay"), ("DNS/ns/shop/x1", "ns.dns"), ("_dns/site/west/shop/x1", "west.site.dns"),
+    ])
+    func aGeneratedNameHasNoConfinedKey(path: String, name: String) throws {
+        let server = try ViewHarness()
+        let snapshotter = try server.makeSnapshotter()
+        try server.registry.apply([Self.put(path, 6)])
+        #expect(try server.numbers(name) == [6])
+        _ = try snapshotter.snapshot()
+        try server.registry.apply([Self.confine(path)])
+        #expect(try server.numbers(name) ?? [] == [])
+        #expect(try !snapshotter.snapshot().texts(at: name + ".skydns.local").contains("A 10.0.0.6"))
+    }
+
     @Test func aDirectoryThatIsNoServiceReturnsItsKeys() throws {
         let server = try ViewHarness()
         let paths = ["east/prod/shop/x1", "east/prod/pay/x1"]

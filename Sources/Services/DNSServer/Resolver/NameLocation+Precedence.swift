@@ -30,6 +30,18 @@ extension Resolver {
             isOwnOnly: !configuration.subtreeAnswers, omitsTags: isClaimable || location.overridesTags(for: types))
     }
 
+    /// Whether this site has data that takes a `GeneratedName`. The keys of scoped tokens do not count.
+    func overridesGeneratedName(_ location: NameLocation) -> Bool {
+        location.file != nil || location.dynamic != nil
+            || location.node.map { node in view.read { $0.tree.memberCount(of: node) } > 0 } == true
+    }
+
+    /// Whether a location has the form of a `ZoneName`, and exists only because of the keys of scoped tokens.
+    func yieldsToZoneName(_ location: NameLocation) -> Bool {
+        guard let name = location.node?.name, name.contains(UInt8(ascii: "_")) else { return false }
+        return ZoneName(name) != nil && !overridesGeneratedName(location)
+    }
+
     /// Returns the dynamic CNAME that is served at a location. It overrides tags, but no other data.
     package func dynamicAlias(at location: NameLocation, _ lookup: inout Lookup) -> DynamicRecord? {
         guard let alias = location.dynamic?.alias else { return nil }

@@ -125,7 +125,7 @@ extension Resolver {
             else { return result }
             return nil
         case .ownRecords:
-            guard let found else { return nil }
+            guard let found, !yieldsToZoneName(found) else { return nil }
             cacheBySiteScope(found, zone: number, &lookup)
             return find(at: found, isCacheable: isCacheable, &lookup)
         case .zoneName:

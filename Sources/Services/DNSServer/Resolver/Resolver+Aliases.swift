@@ -97,7 +97,8 @@ extension Resolver {
             return sections(beyond: cut, of: target, types: types, chain: chain + [folded], &lookup)
         }
         let exact = zone == nil && lookup.tenant != Domains.defaultTenant ? nil : exactLocation(of: folded)
-        let hasOwnData = exact?.node != nil || exact?.file?.hasRecords == true
+        let hasOwnData =
+            exact.map { $0.node != nil && !yieldsToZoneName($0) } == true || exact?.file?.hasRecords == true
         // An instance's address adds PTR records to its reverse name, and makes that name exist for all other types.
         let dependsOnAddresses = zone != nil && (types == [.ptr] || exact == nil) && ReverseName.isReverse(folded)
         if dependsOnAddresses || (!hasOwnData && isSynthesized(folded, &lookup)) {

@@ -43,8 +43,10 @@ extension Resolver {
         let changes: UInt64 = sites.changes.count
         var content: SiteContent?
         switch SiteName(labels) {
+        // The first label is then a zone, even if a service has the same name.
+        case nil where ZoneName(name) != nil: return nil
         case nil: content = failover(at: name, labels, beside: local, using: wanted, sites)
-        case _ where !local.isEmpty: return nil
+        case _ where overridesGeneratedName(local): return nil
         case .target(let path): content = target(path, sites)
         case .service(let site?, let label, let subdomain):
             content = service(label, subdomain: subdomain, at: TreeName.stripped(name, 2), in: site, sites)
@@ -79,7 +81,7 @@ extension Resolver {
     /// Whether a name is `SERVICE.DOMAIN` for a service whose policy has site failover.
     func hasSiteFailover(at name: [UInt8]) -> Bool {
         guard let labels = siteLabels(of: name), labels.count == 1 else { return false }
-        return view.read { $0.siteFailovers.service(withLabel: labels[0]) } != nil
+        return view.read { $0.tree.failoverService(withLabel: labels[0]) } != nil
     }
 
     private func siteLabels(of name: [UInt8]) -> [String]? {
@@ -127,13 +129,10 @@ extension Resolver {
     ) -> SiteContent? {
         guard let label = labels.first, !local.overridesTags(for: Self.addressTypes) else { return nil }
         let subset = ServiceSubset(subdomain: labels.dropFirst().joined(separator: "."), endpointProtocol: wanted)
-        let exactName = Reservation(.service, TreeName.join([Array(label.utf8)], under: domains.defaultDomain))
         let policy: (service: String, order: [String], local: Set<InstanceCondition>)? = view.inspect { state in
-            guard let service = state.siteFailovers.service(withLabel: label),
-                service == label || !state.tree.reserved.contains(exactName)
-            else { return nil }
+            guard let service = state.tree.failoverService(withLabel: label) else { return nil }
             return (
-                service, state.siteFailovers.values[service] ?? [],
+                service, state.tree.siteFailovers.values[service] ?? [],
                 state.conditions(of: service, subset, at: local.node)
             )
         }

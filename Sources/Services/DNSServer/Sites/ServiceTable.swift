@@ -6,8 +6,13 @@ struct ServiceTable<Value: Sendable>: Sendable {
     /// The services that each label is derived from. Most have no label other than their name.
     private var derived: [String: Set<String>] = [:]
 
-    /// Returns the service that a query label means. An exact name wins.
-    func service(withLabel label: String) -> String? { values[label] == nil ? derived[label]?.min() : label }
+    /// Returns the service that a query label means. The best `NameOwner.Match` wins.
+    func service(withLabel label: String) -> String? {
+        guard values[label] == nil else { return label }
+        return derived[label]?.min {
+            (NameOwner.Match(of: $0, to: label.utf8), $0) < (NameOwner.Match(of: $1, to: label.utf8), $1)
+        }
+    }
 
     /// Changes a value in place. Nil stands for none.
     mutating func update(_ service: String, _ change: (inout Value?) -> Void) {

@@ -95,9 +95,9 @@ extension ViewState {
     /// Returns whether any response may change.
     mutating func updateSiteFailover(of service: ServiceKey, to order: [String]) -> Bool {
         guard service.tenant == Domains.defaultTenant else { return false }
-        let old: [String] = siteFailovers.values[service.name] ?? []
+        let old: [String] = tree.siteFailovers.values[service.name] ?? []
         if old != order { tree.changedPolicies.insert(service) }
-        siteFailovers.update(service.name) { $0 = order.isEmpty ? nil : order }
+        tree.siteFailovers.update(service.name) { $0 = order.isEmpty ? nil : order }
         sites?.policyDidChange(of: service.name, hasFailover: !order.isEmpty)
         guard old.isEmpty != order.isEmpty else { return sites != nil }
         // The service may never have a local instance, but a tag must not take its name. The stronger kind of
@@ -113,13 +113,13 @@ extension ViewState {
 
 extension DNSView {
     /// The sites in the policy of each service that has site failover.
-    package var siteFailovers: [String: [String]] { read { $0.siteFailovers.values } }
+    package var siteFailovers: [String: [String]] { read { $0.tree.siteFailovers.values } }
 
     /// Returns the site that `SERVICE.DOMAIN` resolves to, if the service has failed over.
     package func failoverSite(of service: String) -> String? {
         let service: String = service.lowercased()
         let name: [UInt8] = TreeName.join([KeyLayout.dnsLabel(service)], under: domains.defaultDomain)
-        guard let sites, let order = read({ $0.siteFailovers.values[service] }) else { return nil }
+        guard let sites, let order = read({ $0.tree.siteFailovers.values[service] }) else { return nil }
         let local: Set<InstanceCondition> = inspect {
             $0.conditions(of: service, .all, at: names.node(of: name))
         }

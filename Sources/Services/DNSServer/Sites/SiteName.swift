@@ -1,4 +1,5 @@
 import DNSWire
+import RegistryStore
 
 /// A name in the default domain that selects a site, or a parent of such names.
 enum SiteName {
@@ -8,7 +9,7 @@ enum SiteName {
     /// targets, which must be host names and so cannot contain `_site`.
     case target([String])
 
-    static var marker: String { "_site" }
+    static var marker: String { GeneratedName.siteLabel }
     /// The labels `site.dns` in wire format.
     static var targetMarker: String { "\u{4}site\u{3}dns" }
 

@@ -23,8 +23,6 @@ package struct ViewState {
     /// That of the configuration that the current zones were built with.
     var localities: LocalityMap
     let sites: PeerSites?
-    /// The sites in the policies of the default namespace.
-    var siteFailovers = ServiceTable<[String]>()
     private(set) var updateSerials = UpdateSerials()
     /// Nil in a replica, which sends no negative responses.
     private(set) var unavailable: UnavailableNames.Index?

@@ -22,7 +22,10 @@ extension ViewTree {
         case none
         /// Those for which the name is not a directory of their own scope.
         case foreign
+        /// All below the name.
         case all
+        /// Also one at the name itself, which is a `GeneratedName`.
+        case allAndOwn
     }
 
     /// Applies the change of a record, which may arrive before or after its key. Returns whether it is visible.
@@ -69,7 +72,7 @@ extension ViewTree {
     func hidesKey(_ entry: Entry, at index: Index, in scope: Scope) -> Bool {
         guard scope.hiddenKeys != .none, let levels = confinedLevels(of: entry, at: index) else { return false }
         let distance: Int = TreeName.labelCount(name(of: index)) - TreeName.labelCount(name(of: scope.top))
-        return distance > (scope.hiddenKeys == .all ? 0 : levels)
+        return scope.hiddenKeys == .allAndOwn || distance > (scope.hiddenKeys == .all ? 0 : levels)
     }
 
     func hiddenKeyCount(in scope: Scope) -> Int {
@@ -77,7 +80,24 @@ extension ViewTree {
         case .none: 0
         case .foreign: Int(confined.counts[scope.top]?.foreign ?? 0)
         case .all: Int(confined.counts[scope.top]?.all ?? 0)
+        case .allAndOwn:
+            Int(confined.counts[scope.top]?.all ?? 0)
+                + self[scope.top].leaf.entries.count { confinedLevels(of: $0, at: scope.top) != nil }
         }
+    }
+
+    /// Whether a node or one below it has a confined key.
+    func hasConfinedKeys(at index: Index) -> Bool {
+        // Such a key is counted at the parent, which saves the other nodes a look at their entries.
+        confined.counts[index] != nil
+            || confined.counts[parent(of: index)] != nil
+                && self[index].leaf.entries.contains { confinedLevels(of: $0, at: index) != nil }
+    }
+
+    func isGenerated(_ name: [UInt8]) -> Bool {
+        guard let start = entryNames.domains.domainOffset(name) else { return false }
+        let labels: [ArraySlice<UInt8>] = TreeName.labels(of: name).filter { $0.startIndex <= start }
+        return GeneratedName.matches(labels.map { String(decoding: $0, as: UTF8.self) })
     }
 
     /// Narrows the scope of a name if it belongs to a service or an instance.

@@ -57,8 +57,17 @@ extension ViewTree {
     ///
     /// - Parameter index: the index that `node` leads to.
     func scope(of node: NameNode, at index: Index) -> Scope {
-        let byRole = scopeByRole(of: node, at: index)
+        let scope: Scope = localScope(of: node, at: index)
+        return siteFailovers.values.isEmpty ? scope : yieldingToFailover(scope, of: node, at: index)
+    }
+
+    private func localScope(of node: NameNode, at index: Index) -> Scope {
+        var byRole = scopeByRole(of: node, at: index)
         guard !confined.counts.isEmpty, byRole.hidden != .everything else { return byRole }
+        if hasConfinedKeys(at: byRole.top), isGenerated(node.name) {
+            byRole.hiddenKeys = .allAndOwn
+            return byRole
+        }
         var scope = hidingConfinedKeys(in: byRole)
         guard scope.hiddenKeys != .none, memberCount(in: scope) == 0,
             !reserved.contains(Reservation(.service, node.name))
@@ -101,7 +110,7 @@ extension ViewTree {
         scope.isOwnOnly = filter.isOwnOnly
         if filter.omitsTags {
             scope.isOverridden = scope.hidesNothing
-            scope.hiddenKeys = .all
+            if scope.hiddenKeys != .allAndOwn { scope.hiddenKeys = .all }
             if scope.hidden == .nothing { scope.hidden = .tags }
         }
         return scope
@@ -115,7 +124,11 @@ extension ViewTree {
 
     /// Unlike `memberCount(in:)`, this also considers the roles of the entries at the name itself.
     func hasMembers(in scope: Scope) -> Bool {
-        memberCount(in: scope) > self[scope.top].leaf.entries.count { hides($0, at: scope.top, in: scope) }
+        // The count has already omitted the confined keys.
+        memberCount(in: scope)
+            > self[scope.top].leaf.entries.count {
+                hides($0, at: scope.top, in: scope) && !hidesKey($0, at: scope.top, in: scope)
+            }
     }
 
     /// The number of entries in a scope.
