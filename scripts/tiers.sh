@@ -25,7 +25,7 @@ changes=changes/test_set,test_down,test_restore,test_history,test_history_nodes,
 changes+=,test_cache_time,test_restore_effects,test_whole_policies
 locality=locality/test_dns,test_apis,test_drill,test_min_local,test_nodes,test_preservation
 sites=sites/test_names,test_consul,test_links,test_access,test_drill,test_isolation,test_preservation
-sites+=,test_policy_warnings
+sites+=,test_policy_warnings,test_scopes
 
 # The conformance suites of each tier, in two lanes of about the same duration. `make test-long` runs the others.
 quick_lanes=('released xdp archive sites/test_failover' 'skydns amalgam8 compliance routing')

@@ -165,7 +165,8 @@ struct RegistryReader: Sendable {
         case .instance(_, let details):
             let instance: InstanceAttributes? = (try? entry.registration(details))?.instance
             return instance.map { scope.includes(service: $0.service, origin: $0.origin) } ?? false
-        case .definition(let service, _), .policy(let service, _): return scope.includes(service: service)
+        case .definition(let service, _): return scope.includes(service: service)
+        case .policy(let service, _): return (try? access.check(policyOf: service)) != nil
         case .key(let key):
             let shown: [UInt8] = section(ofKey: key.key)?.expanded(key: key.key, value: key.value).key ?? key.key
             return (try? access.checkWrite(key: shown)) != nil

@@ -26,17 +26,14 @@ extension Registry {
         return exists && ConfinedKey(record) == wanted ? nil : wanted.put(in: tenant)
     }
 
-    /// Whether a key would join a registered service without its record. Release 0.3.0 rejects such a key.
+    /// Whether a key would join another service or a generated name without its record.
     private func isBelowService(_ confined: ConfinedKey, in tenant: Namespace) -> Bool {
-        let directories: [String] = names(ofKey: confined.key, in: tenant)?.tags ?? []
-        return directories.dropFirst(confined.levels - 1).contains { !services(named: $0, in: tenant).isEmpty }
-    }
-
-    /// Returns the services that a label of a DNS name stands for.
-    func services(named name: String, in tenant: Namespace) -> [String] {
-        let label: [UInt8] = KeyLayout.dnsLabel(name)
-        let labels: [[UInt8]] = label.first == UInt8(ascii: "_") ? [label, Array(label.dropFirst())] : [label]
-        return labels.flatMap { serviceNames(namespace: tenant, withLabel: $0) }
+        guard let (service, id, directories) = names(ofKey: confined.key, in: tenant) else { return false }
+        let labels: [String] = [id, service] + directories
+        if GeneratedName.marker(in: labels) != nil || GeneratedName.matches(labels) { return true }
+        return directories.dropFirst(confined.levels - 1).contains { directory in
+            NameOwner.Source.allCases.contains { !owners(ofName: directory, in: tenant, from: $0).isEmpty }
+        }
     }
 
     package func hasConfinedKeys(in tenant: Namespace) -> Bool {

@@ -63,7 +63,7 @@ extension ScopedAccess {
             let previous: Entry? = registry.entry(namespace: namespace, key: key)
             if let previous, previous.isVisibleInstance { try check(instance: previous) }
             try check(registration, over: previous)
-        case .service where target.kind == .policies: try check(service: RoutingPolicy.service(ofKey: key))
+        case .service where target.kind == .policies: try check(policyOf: RoutingPolicy.service(ofKey: key))
         case .service: try check(service: KeyLayout.decode(key))
         case .drain where value == nil && key.starts(with: DownService.keyPrefix):
             guard let record = registry.entry(namespace: target, key: key).flatMap(DownService.init) else { return }
@@ -107,9 +107,7 @@ extension ScopedAccess {
     private func origin(ofAbsent service: String?) throws(RegistryError) -> String? {
         guard let service else { throw Self.absentInstance }
         if scope.includes(service: service) { return nil }
-        guard service == service.uppercased(), scope.includes(service: service.lowercased()) else {
-            throw Self.absentInstance
-        }
+        guard scope.includes(uppercaseService: service) else { throw Self.absentInstance }
         return StoredAPI.eureka.origin
     }
 

@@ -1,3 +1,4 @@
+import Basics
 package import RegistryStore
 import Synchronization
 
@@ -60,13 +61,12 @@ extension ScopedAccess {
         }
         guard let names = names(ofKey: key) else { throw .needsUnscopedToken("a SkyDNS key outside a service") }
         try check(service: names.service)
-        if previous == nil, value != nil {
-            for directory in names.tags { try checkIsNotRegistered(directory) }
-            // A key that ends in `_tcp/_SERVICE` is an RFC 2782 name itself.
-            if names.id.hasPrefix("_") { try checkLabels(of: [names.id]) }
-        }
+        if previous == nil, value != nil { try checkNewKey(labels: [names.id, names.service] + names.tags) }
         guard let registration = value.flatMap({ try? SkyDNSMessage.decode($0) }) else { return }
-        if names.tags.isEmpty { try checkNotTagName(id: names.id, service: names.service) }
+        // A key that is listed has this name already.
+        if names.tags.isEmpty, previous?.isVisibleInstance != true {
+            try checkNotTagName(id: names.id, service: names.service)
+        }
         let isBelowDomain: Bool = self.names(ofKey: key + "/x1".utf8)?.tags.isEmpty == true
         let ownDirectories: Int = names.tags.prefix { scope.includes(service: $0) }.count
         try checkTargetStrip(of: registration, levels: isBelowDomain ? 0 : 1 + ownDirectories)
@@ -78,17 +78,22 @@ extension ScopedAccess {
         try check(registration, over: previous)
     }
 
-    /// Throws if a directory above a new key has the name of another service with registered instances. The key would
+    /// Throws if a new key is in a generated name, or below a directory with the name of another service. The key would
     /// be confined anyway, but its writer should learn that, and older nodes do not confine keys.
     ///
-    /// Keys alone do not count, because `east/db` is listed as the service `east` although `east` is only a directory.
-    private func checkIsNotRegistered(_ directory: String) throws(RegistryError) {
-        for service in registry.services(named: directory, in: namespace) where !scope.includes(service: service) {
-            let instances: [Entry] = registry.instances(namespace: namespace, service: service)
-            if instances.contains(where: { $0.instance != nil && !scope.includes($0) }) {
-                throw Self.shared(directory, with: service)
-            }
+    /// - Parameter labels: The key's ID, service and directories, leaf first.
+    private func checkNewKey(labels: [String]) throws(RegistryError) {
+        try checkNoMarker(in: labels)
+        if GeneratedName.matches(labels) {
+            let path: String = labels.suffix(2).reversed().joined(separator: "/")
+            throw .needsUnscopedToken("a key in the reserved directory \(PlainText.quoted(path))")
         }
+        for directory in labels.dropFirst(2) {
+            // Keys alone do not count, because `east/db` is listed as the service `east` although that is a directory.
+            try checkNotShared(directory) { $0.instances?().contains(where: \.isRegistered) ?? true }
+        }
+        // A key that ends in `_tcp/_SERVICE` is an RFC 2782 name itself.
+        if labels[0].hasPrefix("_") { try checkNotShared(labels[0]) }
     }
 
     /// Throws unless all present and future keys of the range may be deleted.
@@ -134,4 +139,9 @@ extension ScopedAccess {
     private func names(ofKey key: [UInt8]) -> (service: String, id: String, tags: [String])? {
         registry.names(ofKey: key, in: namespace)
     }
+}
+
+extension Entry {
+    /// False for a plain SkyDNS key. The copy of a peer site shows one as an instance without an endpoint type.
+    fileprivate var isRegistered: Bool { instance.map { !isDetached || !$0.endpointType.isEmpty } ?? false }
 }

@@ -1,4 +1,3 @@
-import Basics
 package import HTTPServer
 package import JSON
 package import RegistryStore
@@ -108,44 +107,6 @@ package final class ScopedAccess: Sendable {
         if let entry = registry.entry(namespace: namespace, id: id) { try check(instance: entry) }
     }
 
-    /// Throws unless the token names the service, and its name does not resolve to another service.
-    package func check(service name: String, origin: String? = nil) throws(RegistryError) {
-        try checkIsWritable()
-        guard scope.includes(service: name, origin: origin) else { throw .denied(service: name) }
-        let spellings: [String] = registry.serviceNames(namespace: namespace, inAnyCaseOf: name)
-        if spellings.isEmpty { try checkLabels(of: [name]) } else { try checkNotShared(name, with: spellings) }
-    }
-
-    /// Throws if a name has the DNS label of another service, or the `_SERVICE` label of its RFC 2782 name.
-    func checkLabels(of names: [String]) throws(RegistryError) {
-        for name in names { try checkNotShared(name, with: registry.services(named: name, in: namespace)) }
-    }
-
-    /// Throws if one of `services` exists and is not the token's.
-    func checkNotShared(_ name: String, with services: [String]) throws(RegistryError) {
-        for service in services where !scope.includes(service: service) {
-            guard let first = registry.instances(namespace: namespace, service: service).first else { continue }
-            guard scope.includes(first) else { throw Self.shared(name, with: service) }
-        }
-    }
-
-    /// Throws if `ID.SERVICE` is also the `SERVICE.TAG` name of another service.
-    func checkNotTagName(id: String, service: String) throws(RegistryError) {
-        let label: [UInt8] = KeyLayout.dnsLabel(service)
-        for name in registry.serviceNames(namespace: namespace, inAnyCaseOf: id) {
-            for other in registry.instances(namespace: namespace, service: name) where !scope.includes(other) {
-                if other.identity?.tags.contains(where: { KeyLayout.dnsLabel($0) == label }) == true {
-                    throw Self.shared("\(id).\(service)", with: name)
-                }
-            }
-        }
-    }
-
-    /// The denial for a name that would put an instance into the responses for another service.
-    package static func shared(_ name: String, with service: String) -> RegistryError {
-        .denied(service: service, "the name \(PlainText.quoted(name)) belongs to another service, and")
-    }
-
     /// Throws if `targetstrip` would give the registration to a name outside the scope.
     ///
     /// - Parameter levels: The number of names above the registration that are in the scope.
@@ -169,8 +130,14 @@ package final class ScopedAccess: Sendable {
         try check(service: instance.service, origin: instance.origin)
         try check(instanceID: instance.id)
         try checkTargetStrip(of: registration, levels: 1)
+        let old: InstanceAttributes? = previous?.instance
+        try checkNoMarker(
+            in: [instance.id, instance.service] + instance.tags,
+            replacing: old.map { [$0.id, $0.service] + $0.tags } ?? [])
         // ID.SERVICE and SERVICE.TAG have the same form, so either can spell another service's name of the other form.
-        try checkNotTagName(id: instance.id, service: instance.service)
+        if old?.id != instance.id || old?.service != instance.service {
+            try checkNotTagName(id: instance.id, service: instance.service)
+        }
         if let other = registry.entry(namespace: namespace, id: instance.service), !scope.includes(other),
             let service = other.indexedService,
             instance.tags.contains(where: { KeyLayout.dnsLabel($0) == KeyLayout.dnsLabel(service) })

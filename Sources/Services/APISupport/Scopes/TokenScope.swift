@@ -70,6 +70,17 @@ package final class TokenScope: Equatable, Sendable {
             || StoredAPI.owner(ofOrigin: origin())?.hasUppercaseNames == true && includes(service: name.lowercased())
     }
 
+    /// Whether a name is in uppercase, as some APIs send it, and matches in lowercase.
+    func includes(uppercaseService name: String) -> Bool {
+        name == name.uppercased() && includes(service: name.lowercased())
+    }
+
+    /// Whether the scope includes the name in some letter case.
+    func includes(serviceInAnyCase name: String) -> Bool {
+        TokenScope(services: services.map { $0.lowercased() }, keyPrefixes: [], isReadOnly: isReadOnly)
+            .includes(service: name.lowercased())
+    }
+
     /// Whether the entry is an instance of one of the token's services.
     package func includes(_ entry: Entry) -> Bool {
         entry.indexedService.map { includes(service: $0, origin: entry.instance?.origin) } ?? false
