@@ -7,11 +7,11 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 from proxies import GUIDE, Deployment
+from resolver.support import unused_port
 from servers import DOMAIN, wait_for
 from support import IntegrationTest
 
 FIRST, SECOND, THIRD = "127.0.0.2", "127.0.0.3", "127.0.0.4"
-UPSTREAM = "nginx with an upstream file"
 
 # A policy, and the options of `regdns run` for each of two instances.
 POLICIES = (
@@ -99,23 +99,31 @@ class HAProxy(IntegrationTest):
         web.backend(SECOND)
         web.wait_until_reached(FIRST, SECOND)
 
-    def test_the_backends_outlast_all_name_servers(self):
-        web = Deployment(self, self.server())
-        web.backend(FIRST)
-        web.start_haproxy()
-        web.wait_until_reached(FIRST)
-        web.server.kill()
-        # HAProxy's default limit is 30 s, and nothing shows that it has passed.
-        self.assertEqual(web.failures_during(lambda: time.sleep(38)), {})
+    def test_the_backends_outlast_name_servers_that_are_silent_or_fail(self):
+        # A node that cannot reach its store responds with SERVFAIL, and one with another domain with REFUSED.
+        lost_store = "--store", "etcd", "--store-address", f"http://127.0.0.1:{unused_port()}"
+
+        def outage(flags):
+            web = Deployment(self, self.server())
+            web.backend(FIRST)
+            web.start_haproxy()
+            web.wait_until_reached(FIRST)
+            web.server.kill()
+            if flags:
+                web.server.launch("--dns", web.server.dns, *flags)
+            # HAProxy's default limit is 30 s, and nothing shows that it has passed.
+            return web.failures_during(lambda: time.sleep(38))
+
+        with ThreadPoolExecutor(3) as pool:
+            self.assertEqual(list(pool.map(outage, ((), lost_store, ("--domain", "other.test")))), [{}] * 3)
 
 
 class Weights(IntegrationTest):
-    def test_the_canary_of_the_guide_gets_a_tenth(self):
+    def test_the_canary_of_the_guide_gets_a_tenth_and_is_the_last_resort_after_a_rollback(self):
         text = GUIDE.with_name("routing-policies.md").read_text()
         weights = re.findall(r"^regdns add shop .* --weight (\d+)", text, re.MULTILINE)
         web = Deployment(self, self.server())
-        for host, weight in zip((FIRST, SECOND), weights, strict=True):
-            web.run(host, "--weight", weight)
+        runs = [web.run(host, "--weight", weight) for host, weight in zip((FIRST, SECOND), weights, strict=True)]
         web.start_nginx()
         web.start_haproxy()
         del web.proxies["nginx"]
@@ -124,8 +132,15 @@ class Weights(IntegrationTest):
             self.assertIn(web.responses(proxy, 200)[SECOND], range(15, 26), proxy)
         self.regdns(web.server, "set", f"web/{SECOND}", "--weight", 0)
         web.wait_until_reached(FIRST)
-        self.regdns(web.server, "drain", f"web/{FIRST}")
-        wait_for(lambda: set(web.responses(UPSTREAM, 20)) == {SECOND}, "the canary is the last resort")
+
+        def restart():
+            runs[0].terminate()
+            runs[0].wait(60)
+            web.wait_until_reached(SECOND)
+            web.run(FIRST, "--weight", weights[0])
+            web.wait_until_reached(FIRST)
+
+        self.assertEqual(web.failures_during(restart), {})
 
 
 class UpstreamFile(IntegrationTest):
