@@ -60,7 +60,7 @@ package final class Registry: Sendable {
     let position = JournalPosition()
     /// Expired leases that `expireDue` has collected but not removed yet.
     let due = Mutex<ArraySlice<LeaseID>>([])
-    let remoteOwners = Mutex<NameOwner.Finder?>(nil)
+    let remoteNames = Mutex<(any RemoteNames)?>(nil)
     let onSkippedValue: (@Sendable (SkippedValue) -> Void)?
 
     struct State: ~Copyable {

@@ -1,3 +1,4 @@
+import APISupport
 import DNSServer
 import JSON
 import RegistryStore
@@ -30,6 +31,8 @@ struct ExportedInstance: Equatable, Sendable {
     var hasFailover: Bool = false
     /// Whether its lease has expired, and the exporting node preserves it. Followers up to 0.4.0 ignore that.
     var isPreserved: Bool = false
+    /// See `NameOwner.hasExactCase`. It is set only for uppercase names, and sites up to 0.4.0 never set it.
+    var hasExactCase: Bool = false
     /// See `ExportDetails`.
     var details: [UInt8]?
 
@@ -41,7 +44,8 @@ struct ExportedInstance: Equatable, Sendable {
             detached: registration, value: details, created: known?.entry.createRevision ?? now,
             modified: max(now, (known?.entry.modRevision ?? 0) + 1))
         let new = SiteCopy.Instance(
-            entry: isPreserved ? entry.preserved() : entry, subdomains: subdomains, hasFailover: hasFailover)
+            entry: isPreserved ? entry.preserved() : entry, subdomains: subdomains, hasFailover: hasFailover,
+            hasExactCase: hasExactCase)
         return known.flatMap { $0.hasSameContent(as: new) ? $0 : nil } ?? new
     }
 
@@ -74,6 +78,7 @@ struct ExportedInstance: Equatable, Sendable {
         if isMail { json.member("mail", json: .bool(true)) }
         if hasFailover { json.member("failover", json: .bool(true)) }
         if isPreserved { json.member("preserved", json: .bool(true)) }
+        if hasExactCase { json.member("exact_case", json: .bool(true)) }
         guard let details else { return }
         json.name("consul")
         json.verbatim(details)
@@ -95,6 +100,10 @@ extension ExportedInstance {
             subdomains: names.subdomains(of: entry), tags: identity.tags, text: registration.text,
             isMail: registration.mail)
         if subdomains.isEmpty { return nil }
+        let name: String = identity.service
+        hasExactCase =
+            name != name.lowercased() && name == name.uppercased()
+            && StoredAPI.owner(ofOrigin: entry.instance?.origin)?.hasUppercaseNames != true
     }
 
     /// Returns nil if a required field is missing or invalid.
@@ -115,6 +124,7 @@ extension ExportedInstance {
             tags: json.strings("tags"), text: json.text("text"), isMail: json.member("mail")?.boolValue == true,
             hasFailover: json.member("failover")?.boolValue == true,
             isPreserved: json.member("preserved")?.boolValue == true,
+            hasExactCase: json.member("exact_case")?.boolValue == true,
             // The slice drops the buffer's spare capacity.
             details: json.member("consul").map { [] + $0.serialized()[...] })
     }

@@ -1,6 +1,6 @@
 /// The names that regdns builds for sites, zones and name servers, which no scoped credential may occupy.
 ///
-/// Both functions take the labels before the domain, leaf first.
+/// The functions take the labels before the domain, leaf first.
 package enum GeneratedName {
     package static var siteLabel: String { "_site" }
     package static var zoneLabel: String { "_zone" }
@@ -12,7 +12,11 @@ package enum GeneratedName {
 
     /// Whether the labels resolve as `[SITE.]_site.NAME`, `[ZONE.]_zone.NAME`, or at or below `site.dns` or `ns.dns`.
     package static func matches(_ labels: [String]) -> Bool {
-        if marker(in: labels.dropLast().prefix(2)) != nil { return true }
+        marker(in: labels.dropLast().prefix(2)) != nil || isBelowDNS(labels)
+    }
+
+    /// Whether the labels resolve at or below `site.dns` or `ns.dns`.
+    package static func isBelowDNS(_ labels: [String]) -> Bool {
         // The host name form of a label, which also resolves, has no outer hyphens or underscores.
         let top: [String] = labels.suffix(2).map { label in
             let words = KeyLayout.dnsLabel(label).split { $0 == UInt8(ascii: "-") || $0 == UInt8(ascii: "_") }

@@ -28,23 +28,37 @@ package struct NameOwner: Sendable {
         }
     }
 
-    /// Finds the owners of a lowercased label in the default namespace, for a source other than the local instances.
-    package typealias Finder = @Sendable (_ label: String, Source) -> [NameOwner]
-
     /// As it was registered, or in lowercase if `instances` is nil.
     package let service: String
+    /// For a copy, whether its site has stated that an uppercase name was registered that way, and not converted by an
+    /// API such as Eureka's.
+    package let hasExactCase: Bool
     /// Reads the instances of that source. Nil if they are unknown, so that the name may have any letter case.
     package let instances: (@Sendable () -> [Entry])?
 
-    package init(service: String, instances: (@Sendable () -> [Entry])?) {
+    package init(service: String, hasExactCase: Bool = false, instances: (@Sendable () -> [Entry])?) {
         self.service = service
+        self.hasExactCase = hasExactCase
         self.instances = instances
     }
 }
 
+/// What the DNS view knows about the services of the default namespace that have no local instance.
+package protocol RemoteNames: Sendable {
+    /// Returns the owners of a lowercased label, for a source other than the local instances.
+    func owners(ofLabel label: String, from source: NameOwner.Source) -> [NameOwner]
+    /// Whether a service with exactly this name has, or recently had, local instances.
+    func isReserved(forService service: String) -> Bool
+}
+
 extension Registry {
-    /// Lets the DNS view report the services that it resolves without local instances. `find` runs without a lock.
-    package func findRemoteOwners(with find: @escaping NameOwner.Finder) { remoteOwners.withLock { $0 = find } }
+    /// `names` is called without the registry's lock.
+    package func findRemoteNames(in names: any RemoteNames) { remoteNames.withLock { $0 = names } }
+
+    /// See `RemoteNames.isReserved(forService:)`. Always false outside the default namespace.
+    package func isNameReserved(forService service: String, in tenant: Namespace) -> Bool {
+        tenant == .default && remoteNames.withLock { $0 }?.isReserved(forService: service) == true
+    }
 
     /// Returns the services of one source that have the DNS label of `name`. `_SERVICE` also stands for that service,
     /// as in its RFC 2782 name. The cost depends on the matching services, not on the namespace.
@@ -56,11 +70,9 @@ extension Registry {
                 NameOwner(service: service) { self.instances(namespace: tenant, service: service) }
             }
         }
-        guard tenant == .default, let find = remoteOwners.withLock({ $0 }) else { return [] }
+        guard tenant == .default, let remote = remoteNames.withLock({ $0 }) else { return [] }
         // A service is also found by its own name, even if another one has won its label.
         let names: Set<String> = Set(labels.map { String(decoding: $0, as: UTF8.self) } + [name.lowercased()])
-        return names.sorted().flatMap { name in
-            find(name, source).filter { NameOwner.Match(of: $0.service, to: name.utf8) != .other }
-        }
+        return names.sorted().flatMap { remote.owners(ofLabel: $0, from: source) }
     }
 }

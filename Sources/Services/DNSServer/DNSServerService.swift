@@ -64,7 +64,7 @@ package final class DNSServerService: Service {
         // The stub zones come first, so that a response that is cached after the view has changed has seen them.
         if let stubs { registry.addObserver(stubs) }
         registry.addObserver(view)
-        registry.findRemoteOwners { [view] in view.remoteOwners(ofLabel: $0, from: $1) }
+        registry.findRemoteNames(in: view)
         registry.countViewBytes { [view] in view.conflictBytes.load(ordering: .relaxed) }
         registry.completeness.observe { [view] completeness in
             view.setLacksEntries(completeness.missingEntries != nil)

@@ -110,15 +110,37 @@ class RemoteServices(ScopedSiteTest):
 
     def test_a_similar_name_does_not_stand_in_for_a_service_that_fails_over(self):
         for service, label, similar in (("pay", "pay", "pay-"), ("my.db", "my-db", "my_db")):
-            self.allow(similar, *register(similar, label, tags=["v1"]))
             self.export(service, label)
-            self.expect(self.east, f"{label} {label}.v1", INTRUDER)
             self.allow(service, *failover(service))
+            self.deny(similar, "belongs to another service", register(similar, label, tags=["v1"]), key(f"{similar}/x"))
             self.expect(self.east, f"{label} {label}.v1 {label}.service.consul.", WEST)
-            self.expect(self.east, f"_{label}._tcp", WEST, "SRV")
-            self.expect(self.east, similar, INTRUDER)
-            self.allow(service, "DELETE", f"/api/v1/policies/{service}")
-            self.expect(self.east, f"{label} {label}.v1", INTRUDER)
+
+    def test_a_policy_under_the_dns_label_does_not_empty_a_local_service(self):
+        for service, label in (("web.api", "web-api"), ("my_db", "my-db")):
+            self.allow(service, *register(service, label, "10.1.0.1"))
+            self.export(service, label)
+            self.allow("", *failover(label))
+            self.expect(self.east, label, "10.1.0.1")
+            self.allow(service, "DELETE", f"/api/v1/instances/{label}")
+            self.allow(service, *register(service, label, "10.1.0.1"))
+
+    def test_an_uppercase_name_matches_in_lowercase_only_if_it_is_from_eureka(self):
+        self.export("CRM")
+        self.deny("crm", "belongs to another service", register("crm"), failover("crm"))
+        self.allow("CRM", *register("CRM"))
+        self.west.call(*eureka("CART"))
+        until(self.east, "west._site.cart", INTRUDER)
+        for request in (failover("cart"), register("cart", "c1"), eureka("CART")):
+            self.allow("cart", *request)
+
+    def test_a_service_returns_although_a_peer_site_has_gained_another_spelling(self):
+        for service, other in (("pay", "Pay"), ("Orders", "orders")):
+            self.allow(service, *register(service, service))
+            self.export(other)
+            self.allow(service, "DELETE", f"/api/v1/instances/{service}")
+            self.allow(service, *failover(service))
+            self.allow(service, *register(service, service, "10.1.0.1"))
+            self.expect(self.east, service, "10.1.0.1")
 
     def test_a_similar_name_in_a_copy_does_not_take_a_label(self):
         self.export("my.db", "my-db")
@@ -127,11 +149,11 @@ class RemoteServices(ScopedSiteTest):
         self.expect(self.east, "west._site.my-db", WEST)
 
     def test_the_owner_writes_a_service_that_only_a_peer_site_has(self):
-        for services, service in (("Orders", "Orders"), ("mail*", "mail"), ("cart", "CART")):
+        for services, service in (("Orders", "Orders"), ("mail*", "mail")):
             self.export(service)
             self.allow(services, *failover(service))
             self.expect(self.east, service, WEST)
-            self.allow(services, *(eureka(service) if service.isupper() else key(f"v1/{service}/x1")))
+            self.allow(services, *key(f"v1/{service}/x1"))
         self.allow("Orders", *register("Orders"))
 
     def test_a_peer_site_does_not_lock_a_token_out(self):
@@ -161,6 +183,8 @@ class GeneratedNames(ScopedSiteTest):
             ("POST", "/v3/kv/put", {"key": b64(f"{SKY}/{self.PATHS[0]}"), "value": b64(VALUE)}),
         )  # fmt: skip
         self.deny("shop", "the reserved directory", key("DNS/site/west/pay/w/shop/x1"), key("dns_/ns/shop/x1"))
+        self.deny("ns dns", "the reserved name", register("ns", "n", tags=["DNS"]), register("dns", "ns"))
+        self.allow("ns dns", *register("dns", "d", tags=["ns"]))
 
     def test_the_owner_changes_and_deletes_what_has_such_a_label(self):
         self.allow("", *register("shop", tags=["_zone"]))

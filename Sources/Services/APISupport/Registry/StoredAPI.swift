@@ -36,7 +36,7 @@ package struct StoredAPI: Hashable, Sendable {
     /// The kind of namespace that holds its own records. Only the API can read them, so it has a `BackupSection`.
     package var recordKind: Namespace.Kind?
     /// Whether its clients send service names in uppercase. Token scopes then also match them in lowercase.
-    var hasUppercaseNames: Bool = false
+    package var hasUppercaseNames: Bool = false
     package var weightField: WeightField?
     /// Whether it computes the DNS TTL of an instance again with each request.
     package var derivesTTL: Bool = false

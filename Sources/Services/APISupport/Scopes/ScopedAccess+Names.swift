@@ -21,19 +21,30 @@ extension ScopedAccess {
     /// Throws if a name has the DNS label of another service, or the `_SERVICE` label of its RFC 2782 name.
     ///
     /// The first source that knows the name in any letter case decides. A service that exists there keeps its name,
-    /// whatever similar names have appeared since.
+    /// whatever similar names have appeared since. So does a local one that is restarting.
     ///
     /// - Parameter counts: Selects the other services that count.
     func checkNotShared(_ name: String, counting counts: (NameOwner) -> Bool = { _ in true }) throws(RegistryError) {
         let lowercased: String = name.lowercased()
         for source in NameOwner.Source.allCases {
             let owners: [NameOwner] = registry.owners(ofName: name, in: namespace, from: source)
+            if source != .localInstances, !owners.isEmpty, wasRecentlyHere(name) { return }
             let spellings: [NameOwner] = owners.filter { $0.service.lowercased() == lowercased }
             if spellings.contains(where: { $0.service.isExactly(name) && includes($0, from: source) }) { return }
             for other in spellings.isEmpty ? owners : spellings where !includes(other, from: source) && counts(other) {
                 throw Self.shared(name, with: other.service)
             }
             if spellings.contains(where: { includes($0, from: source) }) { return }
+        }
+    }
+
+    /// Whether DNS still reserves the name for one of the token's services, whose last instance has gone.
+    private func wasRecentlyHere(_ name: String) -> Bool {
+        // A policy's name is in lowercase.
+        let spellings: [String] = [name] + scope.services.filter { $0.lowercased() == name }
+        return spellings.contains {
+            (scope.includes(service: $0) || scope.includes(uppercaseService: $0))
+                && registry.isNameReserved(forService: $0, in: namespace)
         }
     }
 
@@ -53,6 +64,21 @@ extension ScopedAccess {
         }
     }
 
+    /// Throws if a registration adds a generated name, such as `ns.dns` for the ID `ns` of the service `dns`.
+    func checkNoGeneratedName(of instance: InstanceAttributes, replacing old: InstanceAttributes?) throws(RegistryError)
+    {
+        func names(of instance: InstanceAttributes) -> [[String]] {
+            [[instance.id, instance.service]] + instance.tags.map { [instance.service, $0] }
+        }
+        try checkNoMarker(
+            in: [instance.id, instance.service] + instance.tags,
+            replacing: old.map { [$0.id, $0.service] + $0.tags } ?? [])
+        for labels in names(of: instance) where GeneratedName.isBelowDNS(labels) {
+            guard old.map(names(of:))?.contains(labels) != true else { continue }
+            throw .needsUnscopedToken("the reserved name \(PlainText.quoted(labels.joined(separator: ".")))")
+        }
+    }
+
     /// Throws if a write adds the label `_site` or `_zone`. An entry that has one can still be changed and deleted.
     func checkNoMarker(in labels: [String], replacing old: [String] = []) throws(RegistryError) {
         guard let marker = GeneratedName.marker(in: labels.lazy.filter { !old.contains($0) }) else { return }
@@ -67,8 +93,9 @@ extension ScopedAccess {
     private func includes(_ owner: NameOwner, from source: NameOwner.Source) -> Bool {
         guard let instances = owner.instances else { return scope.includes(serviceInAnyCase: owner.service) }
         if scope.includes(service: owner.service) { return true }
-        // A copy does not show whether its instances came from an API that sends names in uppercase.
-        guard source == .localInstances else { return scope.includes(uppercaseService: owner.service) }
+        guard source == .localInstances else {
+            return !owner.hasExactCase && scope.includes(uppercaseService: owner.service)
+        }
         return instances().first.map(scope.includes) ?? true
     }
 }

@@ -131,9 +131,7 @@ package final class ScopedAccess: Sendable {
         try check(instanceID: instance.id)
         try checkTargetStrip(of: registration, levels: 1)
         let old: InstanceAttributes? = previous?.instance
-        try checkNoMarker(
-            in: [instance.id, instance.service] + instance.tags,
-            replacing: old.map { [$0.id, $0.service] + $0.tags } ?? [])
+        try checkNoGeneratedName(of: instance, replacing: old)
         // ID.SERVICE and SERVICE.TAG have the same form, so either can spell another service's name of the other form.
         if old?.id != instance.id || old?.service != instance.service {
             try checkNotTagName(id: instance.id, service: instance.service)

@@ -12,17 +12,14 @@ extension ViewTree {
     /// single instances keep their cached responses. Returns whether any name was invalidated.
     mutating func invalidateChangedPolicies() -> Bool {
         guard !changedPolicies.isEmpty else { return false }
-        // Site failover also takes a label from the other services that share it.
-        let labels: Set<[UInt8]> = Set(changedPolicies.map { KeyLayout.dnsLabel($0.name) })
         let affected: [Index]
         if hasKeyNames {
             // A key can put a service below any name. An index would cost every service memory, so scan instead.
-            affected = parents.filter { index in
-                entryNames.service(namedBy: name(of: index)).map(changedPolicies.contains) == true
-                    || derivedNodes(index).contains { labels.contains(Array($0.name[1...].prefix(Int($0.name[0])))) }
+            affected = parents.filter {
+                entryNames.service(namedBy: name(of: $0)).map(changedPolicies.contains) ?? false
             }
         } else {
-            affected = changedPolicies.flatMap(nodes(withLabelOf:)).flatMap(sharedNodes(ofServiceAt:))
+            affected = changedPolicies.flatMap(nodes(of:)).flatMap(sharedNodes(ofServiceAt:))
         }
         for index in affected { dropAnswers(from: index) }
         changedPolicies = []
@@ -64,17 +61,12 @@ extension ViewTree {
 
     /// Returns the nodes `SERVICE.DOMAIN` of a service: one for each letter case in which it is registered.
     private func nodes(of service: ServiceKey) -> [Index] {
-        let exact: Index? = exactNode(of: entryNames.name(of: service))
-        return nodes(withLabelOf: service).filter {
-            $0 == exact || entryNames.service(namedBy: name(of: $0)) == service
-        }
-    }
-
-    /// Also returns the nodes of other services from which the service's DNS label is derived.
-    private func nodes(withLabelOf service: ServiceKey) -> [Index] {
         let name = entryNames.name(of: service)
         let exact = exactNode(of: name)
-        return (exact.map { [$0] } ?? []) + (derivedNames.plain(name).map(claimants(of:)) ?? []).filter { $0 != exact }
+        let others = (derivedNames.plain(name).map(claimants(of:)) ?? []).filter {
+            $0 != exact && entryNames.service(namedBy: self.name(of: $0)) == service
+        }
+        return (exact.map { [$0] } ?? []) + others
     }
 
     /// Returns a service's node and the nodes `SERVICE.QUALIFIER.DOMAIN` of its instances.

@@ -12,18 +12,21 @@ package struct SiteCopy: Sendable {
         let subdomains: [String]
         /// Whether the policy in its own site returns only the best priority.
         let hasFailover: Bool
+        /// See `NameOwner.hasExactCase`.
+        let hasExactCase: Bool
 
-        package init(entry: Entry, subdomains: [String], hasFailover: Bool) {
+        package init(entry: Entry, subdomains: [String], hasFailover: Bool, hasExactCase: Bool) {
             self.entry = entry
             self.subdomains = subdomains
             self.hasFailover = hasFailover
+            self.hasExactCase = hasExactCase
         }
 
         /// Ignores the revisions.
         package func hasSameContent(as other: Instance) -> Bool {
             entry.registration == other.entry.registration && entry.storedValue == other.entry.storedValue
                 && subdomains == other.subdomains && hasFailover == other.hasFailover
-                && entry.isPreserved == other.entry.isPreserved
+                && entry.isPreserved == other.entry.isPreserved && hasExactCase == other.hasExactCase
         }
 
         func isIn(_ subset: ServiceSubset) -> Bool {

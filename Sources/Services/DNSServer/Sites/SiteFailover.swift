@@ -111,6 +111,17 @@ extension ViewState {
     }
 }
 
+extension ViewTree {
+    /// Returns the lowercased service with site failover that a query label means, unless a local service has a better
+    /// match. Both DNS and the scopes of tokens decide by this.
+    func failoverService(withLabel label: String) -> String? {
+        guard let service = siteFailovers.service(withLabel: label) else { return nil }
+        guard service != label else { return service }
+        let name: [UInt8] = TreeName.join([Array(label.utf8)], under: entryNames.domains.defaultDomain)
+        return reserved.contains(Reservation(.service, name)) ? nil : service
+    }
+}
+
 extension DNSView {
     /// The sites in the policy of each service that has site failover.
     package var siteFailovers: [String: [String]] { read { $0.tree.siteFailovers.values } }

@@ -57,11 +57,6 @@ extension ViewTree {
     ///
     /// - Parameter index: the index that `node` leads to.
     func scope(of node: NameNode, at index: Index) -> Scope {
-        let scope: Scope = localScope(of: node, at: index)
-        return siteFailovers.values.isEmpty ? scope : yieldingToFailover(scope, of: node, at: index)
-    }
-
-    private func localScope(of node: NameNode, at index: Index) -> Scope {
         var byRole = scopeByRole(of: node, at: index)
         guard !confined.counts.isEmpty, byRole.hidden != .everything else { return byRole }
         if hasConfinedKeys(at: byRole.top), isGenerated(node.name) {

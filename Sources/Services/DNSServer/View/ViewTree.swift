@@ -114,7 +114,7 @@ package struct ViewTree {
     package var unavailableCounts: [[UInt8]: Int] = [:]
     /// The routing policies (`ViewTree+Policies`).
     package var policies: [ServiceKey: RoutingPolicy] = [:]
-    /// The sites in the policies of the default namespace (`ViewTree+SiteFailover`).
+    /// The sites in the policies of the default namespace.
     var siteFailovers = ServiceTable<[String]>()
     /// The services whose responses must be invalidated at the end of the current batch.
     var changedPolicies: Set<ServiceKey> = []
