@@ -68,20 +68,22 @@ extension ScopedAccess {
     func checkNoGeneratedName(of instance: InstanceAttributes, replacing old: InstanceAttributes?) throws(RegistryError)
     {
         func names(of instance: InstanceAttributes) -> [[String]] {
-            [[instance.id, instance.service]] + instance.tags.map { [instance.service, $0] }
+            let all: [[String]] = [[instance.id, instance.service]] + instance.tags.map { [instance.service, $0] }
+            return all.filter(GeneratedName.isBelowDNS)
         }
         try checkNoMarker(
             in: [instance.id, instance.service] + instance.tags,
             replacing: old.map { [$0.id, $0.service] + $0.tags } ?? [])
-        for labels in names(of: instance) where GeneratedName.isBelowDNS(labels) {
-            guard old.map(names(of:))?.contains(labels) != true else { continue }
+        let existing: Set<[String]> = Set(old.map(names(of:)) ?? [])
+        for labels in names(of: instance) where !existing.contains(labels) {
             throw .needsUnscopedToken("the reserved name \(PlainText.quoted(labels.joined(separator: ".")))")
         }
     }
 
     /// Throws if a write adds the label `_site` or `_zone`. An entry that has one can still be changed and deleted.
     func checkNoMarker(in labels: [String], replacing old: [String] = []) throws(RegistryError) {
-        guard let marker = GeneratedName.marker(in: labels.lazy.filter { !old.contains($0) }) else { return }
+        let existing: Set<String> = Set(old)
+        guard let marker = GeneratedName.marker(in: labels.lazy.filter { !existing.contains($0) }) else { return }
         throw .needsUnscopedToken("the reserved label \(PlainText.quoted(marker)) in a service, ID, tag or key")
     }
 
