@@ -15,23 +15,18 @@ from servers import wait_for
 
 GUIDE = Path(__file__).resolve().parents[3] / "docs/guides/using-services.md"
 
-# Responds with its address, and finishes the requests that it has accepted on SIGTERM.
+# Listens on a list of addresses, responds with the one that was used, and finishes the accepted requests on SIGTERM.
 BACKEND = """
-import signal, socket, sys
-host, stopping = sys.argv[1], []
+import select, signal, socket, sys
+stopping = []
 signal.signal(signal.SIGTERM, lambda *_: stopping.append(True))
-server = socket.create_server((host, int(sys.argv[2])))
-server.settimeout(0.05)
-while True:
-    try:
-        connection = server.accept()[0]
-    except TimeoutError:
-        if stopping:
-            break
-        continue
-    with connection:
-        if connection.recv(4096):
-            connection.sendall(f"HTTP/1.0 200 OK\\r\\nContent-Length: {len(host)}\\r\\n\\r\\n{host}".encode())
+servers = [socket.create_server((host, int(sys.argv[2]))) for host in sys.argv[1].split(",")]
+while (ready := select.select(servers, [], [], 0.05)[0]) or not stopping:
+    for server in ready:
+        host = server.getsockname()[0]
+        with server.accept()[0] as connection:
+            if connection.recv(4096):
+                connection.sendall(f"HTTP/1.0 200 OK\\r\\nContent-Length: {len(host)}\\r\\n\\r\\n{host}".encode())
 """
 
 
@@ -76,9 +71,10 @@ class Deployment:
         self.test.addCleanup(lambda: process.poll() is None and os.killpg(process.pid, signal.SIGKILL))
         return process
 
-    def backend(self, host):
-        process = self.spawn(sys.executable, "-c", BACKEND, host, self.port)
-        self.server.register("web", f"{host}:{self.port}", lease="never")
+    def backend(self, *hosts):
+        process = self.spawn(sys.executable, "-c", BACKEND, ",".join(hosts), self.port)
+        for host in hosts:
+            self.server.register("web", f"{host}:{self.port}", lease="never")
         return process
 
     def run(self, host, *options):
@@ -106,12 +102,15 @@ class Deployment:
         """Returns the parameter of each server in the upstream file."""
         return dict(re.findall(r"^server (\S+) (\S+);$", (self.directory / "upstream.conf").read_text(), re.MULTILINE))
 
-    def start_haproxy(self, *others):
-        """The name servers that `others` does not supply are unreachable."""
+    def start_haproxy(self, *others, slots=None):
+        """Name servers that `others` does not supply are unreachable. `slots` adds the advice for large services."""
         port = unused_port()
         servers = [self.server.dns, *(node.dns for node in others), *(f"127.0.0.1:{unused_port()}" for _ in range(2))]
         names = dict(zip(("one 127.0.0.1", "two 127.0.0.12", "three 127.0.0.13"), servers, strict=False))
-        addresses = {f"{name}:5354": f"{name.split()[0]} {address}" for name, address in names.items()}
+        prefix = "tcp@" if slots else ""
+        addresses = {f"{name}:5354": f"{name.split()[0]} {prefix}{address}" for name, address in names.items()}
+        if slots:
+            addresses |= {"size 8192": "size 65535", "template web 8": f"template web {slots}"}
         text = recipe("haproxy.cfg", {"127.0.0.1:8002": f"127.0.0.1:{port}", **addresses})
         (self.directory / "haproxy.cfg").write_text(text)
         self.spawn("/usr/sbin/haproxy", "-n", "200", "-f", "haproxy.cfg")

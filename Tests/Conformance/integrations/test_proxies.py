@@ -99,6 +99,16 @@ class HAProxy(IntegrationTest):
         web.backend(SECOND)
         web.wait_until_reached(FIRST, SECOND)
 
+    def test_a_service_too_large_for_udp_gets_every_instance(self):
+        web = Deployment(self, self.server())
+        hosts = {f"127.0.1.{number}" for number in range(1, 201)}
+        web.backend(*hosts)
+        web.start_haproxy(slots=256)
+        wait_for(lambda: set(web.responses("HAProxy", 400)) == hosts, "HAProxy uses every instance", 60)
+        # HAProxy queries once a second, and would replace backends if it got another sample.
+        self.assertEqual(web.failures_during(lambda: time.sleep(4)), {})
+        self.assertEqual(set(web.responses("HAProxy", 400)), hosts)
+
     def test_the_backends_outlast_name_servers_that_are_silent_or_fail(self):
         # A node that cannot reach its store responds with SERVFAIL, and one with another domain with REFUSED.
         lost_store = "--store", "etcd", "--store-address", f"http://127.0.0.1:{unused_port()}"
