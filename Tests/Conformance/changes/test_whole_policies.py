@@ -90,6 +90,24 @@ class Undoing(ChangeTest):
             output(node, "undo", entry)
             self.assertEqual(policies(node)[service], original)
 
+    def test_another_node_reverts_all_options_too(self):
+        for store in ("gossip", "etcd", "redis"):
+            writer, node = self.pair(store)
+            changes = {"deleted": None, "replaced": ONE_PART[0]}
+            for service in changes:
+                put(writer, service, EVERY_PART)
+            wait_for(lambda n=node, c=changes: policies(n) == dict.fromkeys(c, EVERY_PART), "the policies arrive")
+            for service, policy in changes.items():
+                writer.call("PUT" if policy else "DELETE", f"/api/v1/policies/{service}", policy)
+            wait_for(lambda n=node: policies(n) == {"replaced": ONE_PART[0]}, "the changes arrive")
+            # Only the node's own records are left.
+            writer.stop()
+            for service in changes:
+                with self.subTest(store=store, service=service):
+                    self.assertEqual(len(history(node, f"service_name={service}")), 2)
+                    self.assertEqual(undo(node, latest(node, service))[0], 200)
+                    wait_for(lambda n=node, s=service: policies(n).get(s) == EVERY_PART, "the policy is whole")
+
     def test_every_store_reverts_all_options_in_one_entry(self):
         for store in ("gossip", "etcd", "redis"):
             node, _ = self.pair(store)

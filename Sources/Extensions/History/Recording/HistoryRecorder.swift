@@ -117,13 +117,14 @@ final class HistoryRecorder: ChangeRecorder {
         return Writer(dot: change.version.dot, author: author?.isFinished == false ? author : nil, isOwn: true)
     }
 
-    /// A request is one entry. Without one, so are the neighboring changes of a batch that do the same to one service.
+    /// A request is one entry. Without one, so are the neighboring changes of a batch that do the same to one service,
+    /// or that change the parts of one policy.
     private func id(of change: Change, by writer: Writer, revision: Int64, after last: PendingChange?) -> HistoryID {
         let author: WriteAuthor? = writer.author
         if let number = author?.entryNumber, number != 0 { return HistoryID(number: number) }
         let deleted: Entry? = !writer.isOwn && change.kind == .delete ? change.previous : nil
-        if author == nil, deleted == nil, let last, last.author == nil, last.dot.origin == writer.dot.origin,
-            change.continues(last.change)
+        if author == nil, let last, last.author == nil, last.dot.origin == writer.dot.origin,
+            deleted == nil && change.continues(last.change) || change.isOtherPolicyPart(than: last.change)
         {
             return last.id
         }
@@ -149,6 +150,11 @@ extension Change {
             entry.health?.results.contains { $0.state == .maintenance } == true
         }
         return !current.isVisibleInstance || hasMaintenance(previous) != hasMaintenance(current)
+    }
+
+    fileprivate func isOtherPolicyPart(than other: Change) -> Bool {
+        namespace.kind == .policies && namespace == other.namespace && key != other.key
+            && RoutingPolicy.encodedService(ofKey: key) == RoutingPolicy.encodedService(ofKey: other.key)
     }
 
     /// Updates are never joined, because their causes can differ.

@@ -31,7 +31,8 @@ final class RedisFollower: Sendable {
     private let status: Mutex<Status>
     private let hasLoggedDeniedRecords = Atomic(false)
 
-    private static let pageKeys = 500
+    /// A multiple of the parts of a policy, so that no page divides one.
+    private static let pageKeys: Int = 166 * RoutingPolicy.Part.allCases.count
 
     init(
         _ configuration: RedisStoreConfiguration, client: RESPClient, table: InstanceTable, contact: StoreContact,
@@ -201,7 +202,8 @@ final class RedisFollower: Sendable {
     /// the instances.
     private func read(_ keys: [[UInt8]], over connection: RESPConnection) async throws(RESPError) {
         do throws(RESPError) {
-            try await readPages(keys.filter { RedisKey.hasRecordPrefix($0) && RedisKey($0) != nil }, over: connection)
+            let records: [RedisKey] = keys.filter(RedisKey.hasRecordPrefix).compactMap(RedisKey.init)
+            try await readPages(RedisKey.withWholePolicies(records), over: connection)
         } catch {
             guard case .refused(let refusal) = error, refusal.code == "NOPERM" else { throw error }
             if !hasLoggedDeniedRecords.exchange(true, ordering: .relaxed) {

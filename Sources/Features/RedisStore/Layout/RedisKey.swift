@@ -26,6 +26,23 @@ struct RedisKey: Hashable, Sendable {
 
     static func hasRecordPrefix(_ bytes: [UInt8]) -> Bool { bytes.starts(with: recordStart) }
 
+    /// Returns the Redis keys, starting with all parts of each policy that is among them. A client writes the parts in
+    /// one transaction, so a command that reads them together never sees half of a change.
+    static func withWholePolicies(_ keys: [RedisKey]) -> [[UInt8]] {
+        var (parts, others, seen): ([[UInt8]], [[UInt8]], Set<[UInt8]>) = ([], [], [])
+        for key in keys where !seen.contains(key.bytes) {
+            guard key.namespace.kind == .policies else {
+                others.append(key.bytes)
+                continue
+            }
+            let start: ArraySlice<UInt8> = RoutingPolicy.encodedService(ofKey: key.bytes)
+            let whole: [[UInt8]] = RoutingPolicy.Part.allCases.map { Array(start + $0.rawValue.utf8) }
+            seen.formUnion(whole)
+            parts += whole
+        }
+        return parts + others
+    }
+
     /// Whether keys of this namespace parse back to it, which fails if its name contains the separator.
     static func canHold(_ namespace: Namespace) -> Bool {
         RedisKey(RedisKey(namespace, id: "i").bytes)?.namespace == namespace
