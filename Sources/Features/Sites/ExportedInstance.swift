@@ -103,7 +103,7 @@ extension ExportedInstance {
         let name: String = identity.service
         hasExactCase =
             name != name.lowercased() && name == name.uppercased()
-            && StoredAPI.owner(ofOrigin: entry.instance?.origin)?.hasUppercaseNames != true
+            && !StoredAPI.hasUppercaseNames(origin: entry.instance?.origin)
     }
 
     /// Returns nil if a required field is missing or invalid.

@@ -133,6 +133,18 @@ class RemoteServices(ScopedSiteTest):
         for request in (failover("cart"), register("cart", "c1"), eureka("CART")):
             self.allow("cart", *request)
 
+    def test_a_name_from_a_eureka_mirror_matches_in_lowercase(self):
+        legacy = self.server()
+        legacy.call(*eureka("CART"))
+        mirror = ("--catalog-eureka", f"http://{legacy.http}/eureka")
+        for flags, name in ((("--site", "east", *following(west=[self.site("west", *mirror)])), "west._site.cart"),
+                            (mirror, "cart")):  # fmt: skip
+            (self.east, self.headers), self.tokens = self.tenants(*flags), {}
+            until(self.east, name, INTRUDER)
+            self.deny("Cart", "belongs to another service", register("Cart"))
+            for request in (("PUT", "/api/v1/policies/cart", {}), register("cart", "c1"), eureka("CART")):
+                self.allow("cart", *request)
+
     def test_a_service_returns_although_a_peer_site_has_gained_another_spelling(self):
         for service, other in (("pay", "Pay"), ("Orders", "orders")):
             self.allow(service, *register(service, service))

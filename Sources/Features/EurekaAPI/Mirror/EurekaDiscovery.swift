@@ -31,6 +31,6 @@ package struct EurekaDiscovery: DiscoverySource {
     package func makeSource(_ context: SourceContext) -> RunningSource {
         let servers = RegistryServers(addresses, maxConcurrentRequests: 1, logger: context.logger)
         let catalog = EurekaFeed(servers, interval: interval, clock: context.clock)
-        return context.makeMirror(catalog, name: "eureka", addresses: addresses)
+        return context.makeMirror(catalog, name: EurekaInstance.origin, addresses: addresses)
     }
 }

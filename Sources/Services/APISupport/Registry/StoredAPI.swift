@@ -45,6 +45,11 @@ package struct StoredAPI: Hashable, Sendable {
 
     package static func owner(ofOrigin origin: String?) -> StoredAPI? { all.first { $0.origin == origin } }
 
+    /// Whether the instance's API sends names in uppercase. A mirror's source is named after the API that it reads.
+    package static func hasUppercaseNames(origin: String?) -> Bool {
+        owner(ofOrigin: origin.flatMap(SourceOrigin.init)?.source ?? origin)?.hasUppercaseNames == true
+    }
+
     package static func owner(ofKey key: [UInt8]) -> StoredAPI? { all.first { $0.keyPrefix.map(key.starts) == true } }
 }
 

@@ -66,8 +66,7 @@ package final class TokenScope: Equatable, Sendable {
 
     /// Also matches the name in lowercase if the instance's API sends names in uppercase.
     package func includes(service name: String, origin: @autoclosure () -> String?) -> Bool {
-        includes(service: name)
-            || StoredAPI.owner(ofOrigin: origin())?.hasUppercaseNames == true && includes(service: name.lowercased())
+        includes(service: name) || StoredAPI.hasUppercaseNames(origin: origin()) && includes(service: name.lowercased())
     }
 
     /// Whether a name is in uppercase, as some APIs send it, and matches in lowercase.
