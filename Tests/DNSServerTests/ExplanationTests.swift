@@ -93,6 +93,19 @@ struct ExplanationTests {
         #expect(try text(.leftOut, 3).contains("its priority 20 is a fallback for priority 10"))
     }
 
+    @Test func explainsThatNoResponseHasAWeightOfZero() async throws {
+        let server = try ViewHarness()
+        try server.set("web", 1, weight: 9)
+        let instance = InstanceAttributes(service: "web", id: "i2", endpointType: "tcp", endpoint: "endpoint")
+        var canary = Registration(host: .ipv4(0x0A00_0002), port: 80, instance: instance)
+        canary.srvWeight = 0
+        let key = server.registry.layout.primaryKey(service: "web", id: "i2")
+        try server.apply([.put(namespace: .default, key: key, value: .registration(canary), lease: .permanent)])
+        try server.setPolicy("web", #"{"weighted":true,"max_answers":1}"#)
+        let reasons = try await explain(server, "web.skydns.local", .a).reasons
+        #expect(reasons.contains { $0.subject == .leftOut && $0.text.contains("keeps it out of every response") })
+    }
+
     @Test("A namespace sees details of its own registrations and only the public responses for other namespaces")
     func tenants() async throws {
         let (open, guarded) = (Namespace("open"), Namespace("guarded"))

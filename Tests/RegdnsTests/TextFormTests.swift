@@ -41,6 +41,10 @@ struct TextFormTests {
         #expect(DurationText.parse(DurationText.format(duration)) == duration)
     }
 
+    @Test func aComputedDurationHasNoFractionOfAMillisecond() {
+        #expect(DurationText.formatRounded(.seconds(10) / 3) == "3s333ms")
+    }
+
     @Test(
         "Addresses with a port are parsed",
         arguments: [

@@ -8,6 +8,8 @@ extension AnswerNotes {
     struct Selection: Sendable {
         let policy: RoutingPolicy
         let recordCount: Int
+        /// The records whose weight is not 0.
+        let weightedCount: Int
         let totalWeight: Double
     }
 
@@ -113,7 +115,9 @@ extension AnswerNotes {
 
     func noteSelection(among records: [PlainRecord], by policy: RoutingPolicy) {
         let totalWeight = records.reduce(0) { $0 + Double($1.weight) }
-        setSelection(Selection(policy: policy, recordCount: records.count, totalWeight: totalWeight))
+        let weighted: Int = records.count { $0.weight > 0 }
+        setSelection(
+            Selection(policy: policy, recordCount: records.count, weightedCount: weighted, totalWeight: totalWeight))
     }
 }
 
@@ -123,8 +127,11 @@ extension AnswerNotes.Selection {
         guard let limit = policy.maxAnswers, limit < recordCount, !candidate.records.isEmpty,
             !candidate.records.contains(where: { answers.contains($0.data) })
         else { return nil }
-        return "this response has \(limit) of \(recordCount) records (max-answers), and other responses include it"
-            + (weightDescription(of: candidate).map { "; \($0)" } ?? "")
+        let cause: String = "this response has \(limit) of \(recordCount) records (max-answers)"
+        if policy.weighted, weightedCount >= limit, candidate.records.allSatisfy({ $0.weight == 0 }) {
+            return "\(cause), and its weight of 0 keeps it out of every response"
+        }
+        return "\(cause), and other responses include it" + (weightDescription(of: candidate).map { "; \($0)" } ?? "")
     }
 
     /// Describes how often a candidate comes first. Nil without the `weighted` option.

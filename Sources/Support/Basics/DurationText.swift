@@ -38,6 +38,11 @@ package enum DurationText {
         return text
     }
 
+    /// The same without fractions of a millisecond, for a computed duration.
+    package static func formatRounded(_ duration: Duration) -> String {
+        format(.milliseconds(nanoseconds(of: duration) / 1_000_000))
+    }
+
     /// Returns the duration in whole nanoseconds, clamped to `Int64.max`.
     private static func nanoseconds(of duration: Duration) -> Int64 {
         let (seconds, attoseconds) = duration.components

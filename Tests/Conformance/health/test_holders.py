@@ -274,6 +274,8 @@ class Limits(CommandTest):
         server = self.server("--namespace-capacity", "1")
         server.register("web", "10.0.0.1:80")
         self.assertIn("raise the server's limit", self.regdns(server, "add", "api", "10.0.0.2:80", status=1).stderr)
+        self.regdns(server, "policy", "web", "--failover")
+        self.assertIn("raise the server's limit", self.regdns(server, "policy", "api", "--failover", status=1).stderr)
 
 
 class DrainWait(CommandTest):

@@ -141,7 +141,7 @@ package struct ServerLink: Sendable {
     package func failure(_ failure: HTTPRequestError) -> RegdnsError {
         switch failure.kind {
         case .cancelled: self.failure(.cancelled, failure.why)
-        case .time(let limit): self.failure(.unreachable, "did not respond within \(DurationText.format(limit))")
+        case .time(let limit): self.failure(.unreachable, "did not respond within \(DurationText.formatRounded(limit))")
         default: self.failure(.unreachable, failure.why, tlsCause: failure.tlsCause)
         }
     }

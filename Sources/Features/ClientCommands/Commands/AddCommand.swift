@@ -40,7 +40,9 @@ struct AddCommand: AsyncParsableCommand {
     var lease: String?
 
     @Option(
-        help: ArgumentHelp("How long DNS responses may be cached (default: the server's --ttl).", valueName: "SECONDS"))
+        help: ArgumentHelp(
+            "How long DNS responses may be cached (default: the check interval, the lease or the server's --ttl).",
+            valueName: "SECONDS"))
     var ttl: String?
 
     @Option(help: ArgumentHelp("UP, STARTING or OUT_OF_SERVICE (default: UP).", valueName: "STATUS"))

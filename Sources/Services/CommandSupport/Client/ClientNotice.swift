@@ -37,7 +37,8 @@ extension UserError {
         case let status? where status < 300: "check that --server is the HTTP port of an up-to-date regdns server"
         case 301, 308: "use an https:// URL in --server, because this server requires HTTPS"
         case 401: "pass a valid token with --token or --token-file"
-        case 403 where error.why.contains("exceeds the limit"): "remove some entries, or raise the server's limit"
+        case 403 where ["exceeds the limit", "has reached its limit"].contains(where: error.why.contains):
+            "remove some entries, or raise the server's limit"
         case 403: "use a token that has this permission, or check --server"
         case 409: "run 'regdns status' to see how the server is configured"
         case 404, 410: "run 'regdns list' to see what is registered"

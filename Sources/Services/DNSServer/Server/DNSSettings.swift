@@ -22,7 +22,7 @@ package enum DNSSettings {
     package static let ttl = Setting(
         "ttl", "SECONDS", .seconds, default: "3600",
         reloadable: true,
-        help: "Default TTL of DNS records. A shorter lease lowers it.")
+        help: "Default TTL of DNS records. An instance's own TTL, checks or lease can replace it.")
     package static let minTTL = Setting(
         "min-ttl", "SECONDS", .seconds, default: "60", reloadable: true,
         help: "TTL of negative responses (NXDOMAIN and NODATA).")
