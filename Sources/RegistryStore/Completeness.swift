@@ -11,8 +11,8 @@ package final class Completeness: Sendable {
         case refusedEntries = 1
         /// The initial state has not been loaded. The node serves no registry data.
         case loading = 2
-        /// The node started empty or with a damaged database, and has not reached the peers that it expects. It may be
-        /// the first of a new cluster, so it serves queries and requests, but it gives out no zone, backup or export.
+        /// The node started empty or with a damaged database, and has not reached the peers that it expects. It is
+        /// restricted as with `unconfirmed`, and gives out no backup or export.
         case neverSynced = 4
         /// No node has read a discovery source yet. This concerns only the services of the default namespace, so `gap`
         /// omits it. The node serves those that have instances, and denies no other.
@@ -20,6 +20,11 @@ package final class Completeness: Sendable {
         /// The node loaded an external store that accepts no heartbeats, and may have expired live instances. It is
         /// restricted as with `refusedEntries`.
         case expiredEntries = 16
+        /// The node has not synced with a peer since it started. It accepts writes and serves what it has, but denies
+        /// nothing and gives out no zone. Its data is still worth a backup, so `gap` omits it.
+        case unconfirmed = 32
+        /// The node has stopped waiting for a peer. Only its negative TTLs are shorter, so `gap` omits it.
+        case soleSurvivor = 64
 
         /// The name in the status, in HTTP headers and in the data directory.
         package var name: String {
@@ -29,6 +34,8 @@ package final class Completeness: Sendable {
             case .neverSynced: "never-synced"
             case .unreadSource: "unread-source"
             case .expiredEntries: "expired-entries"
+            case .unconfirmed: "unconfirmed"
+            case .soleSurvivor: "sole-survivor"
             }
         }
 
@@ -45,6 +52,9 @@ package final class Completeness: Sendable {
             case .expiredEntries:
                 "this node started while its store refused heartbeats, and may lack instances that expired there; use "
                     + "another node, or repair the store"
+            case .unconfirmed, .soleSurvivor:
+                "this node has not synced with a peer since it started; use another node or, if no peer will return, "
+                    + "run 'regdns members --declare-complete'"
             }
         }
     }
@@ -57,7 +67,8 @@ package final class Completeness: Sendable {
 
     /// The most serious gap that concerns the whole node, or nil if there is none.
     package var gap: Gap? {
-        let bits = gaps.load(ordering: .acquiring) & ~Gap.unreadSource.rawValue
+        let omitted: UInt8 = Gap.unreadSource.rawValue | Gap.unconfirmed.rawValue | Gap.soleSurvivor.rawValue
+        let bits: UInt8 = gaps.load(ordering: .acquiring) & ~omitted
         return bits == 0 ? nil : Gap(rawValue: 1 << bits.trailingZeroBitCount)
     }
 
@@ -65,6 +76,9 @@ package final class Completeness: Sendable {
     package var missingEntries: Gap? {
         has(.refusedEntries) ? .refusedEntries : has(.expiredEntries) ? .expiredEntries : nil
     }
+
+    /// The gap because of which the node serves what it has, including lists, but denies nothing.
+    package var missingConfirmation: Gap? { has(.neverSynced) ? .neverSynced : has(.unconfirmed) ? .unconfirmed : nil }
 
     package func has(_ gap: Gap) -> Bool { gaps.load(ordering: .acquiring) & gap.rawValue != 0 }
 

@@ -109,7 +109,7 @@ import Testing
         let server = try Self.serve(["corp.test": "there A 192.0.2.1\nalias CNAME laptop\n", "10.in-addr.arpa": ""])
         server.view.changeAuthority(rebuilding: true) { $0.allowsUpdates = allowsUpdates }
         func rcodes(hasGap: Bool) throws -> [RCODE] {
-            if isLoading { server.view.setHasContent(!hasGap) } else { server.view.setLacksEntries(hasGap) }
+            if isLoading { server.view.setHasContent(!hasGap) } else { server.set(.refusedEntries, to: hasGap) }
             server.time.advance(51)
             let queries: [(String, RRType)] = [
                 ("there.corp.test", .a), ("there.corp.test", .aaaa), ("laptop.corp.test", .a), ("alias.corp.test", .a),

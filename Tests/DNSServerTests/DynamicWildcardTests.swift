@@ -52,7 +52,7 @@ struct DynamicWildcardTests {
 
     @Test func aServiceThatMayNotBeLoadedYetIsNotCovered() throws {
         try server.addRecords("* A 10.9.0.1", "*.apps A 10.9.0.1")
-        server.view.setAwaitsSource(true)
+        server.set(.unreadSource, to: true)
         #expect(try server.sendQuery("web.skydns.local", .a).rcode == .servFail)
         #expect(try server.answerData("a.apps", .a) == covered)
     }

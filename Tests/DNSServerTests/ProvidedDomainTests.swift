@@ -109,7 +109,7 @@ struct ProvidedDomainTests {
     func loading() throws {
         set("late", .notLoaded)
         server.view.setHasContent(false)
-        server.view.setAwaitsSource(true)
+        server.set(.unreadSource, to: true)
         let codes = try ["late", "late", "web", "none"].map { try server.sendQuery("\($0).cluster.local", .a).rcode }
         #expect(codes == [.servFail, .servFail, .noError, .nxDomain])
     }

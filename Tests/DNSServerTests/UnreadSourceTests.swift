@@ -22,14 +22,14 @@ import Testing
             "cart.shop.skydns.local", "_cart._tcp.skydns.local", "*.shop.skydns.local", "cart.service.consul",
         ]
 
-        server.view.setAwaitsSource(true)
+        server.set(.unreadSource, to: true)
         for name in missing { #expect(try server.sendQuery(name, .a).rcode == .servFail, "\(name)") }
         for name in ["none.team.test", "none.corp.test"] { #expect(try server.sendQuery(name, .a).rcode == .nxDomain) }
         #expect(try server.sendQuery("web.skydns.local", .a).answers.count == 1)
         #expect(try server.sendQuery("web.skydns.local", .aaaa).rcode == .noError)
         #expect(try server.sendQuery("shop.corp.test", .a).rcode == .servFail)
 
-        server.view.setAwaitsSource(false)
+        server.set(.unreadSource, to: false)
         server.advance(seconds: 1)
         for name in missing + ["shop.corp.test"] {
             #expect(try server.sendQuery(name, .a).rcode == .nxDomain, "\(name)")

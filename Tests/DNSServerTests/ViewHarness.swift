@@ -15,6 +15,7 @@ final class ViewHarness: @unchecked Sendable {
     /// Starts without limits, because tests send many queries from a public address while the clock stands still.
     let protection: ResponseProtection
     private let udpSizes: UDPSizes
+    private let gaps = Completeness()
 
     /// - Parameters:
     ///   - isMirror: Whether the registry mirrors an external store.
@@ -51,6 +52,12 @@ final class ViewHarness: @unchecked Sendable {
         else { throw HarnessError.noReader }
         self.engine = EngineBox(engine)
         self.time = time
+    }
+
+    /// Opens or closes a gap in the view only.
+    func set(_ gap: Completeness.Gap, to isOpen: Bool) {
+        gaps.set(gap, to: isOpen)
+        view.follow(gaps)
     }
 
     private init(sharing other: ViewHarness) throws {

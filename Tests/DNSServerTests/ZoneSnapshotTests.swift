@@ -122,10 +122,10 @@ import Testing
         server.view.setHasContent(false)
         #expect(snapshotter.refreshNow() == nil)
         server.view.setHasContent(true)
-        server.view.setAwaitsSource(true)
+        server.set(.unreadSource, to: true)
         server.view.setZones([server.view.prepareUnknown(broken)])
         #expect(snapshotter.refreshNow()?.unavailable == [domain, broken])
-        server.view.setAwaitsSource(false)
+        server.set(.unreadSource, to: false)
         #expect(snapshotter.refreshNow().map { Array($0.zones.keys) } == [domain])
     }
 
@@ -143,9 +143,9 @@ import Testing
         let snapshotter = try server.makeSnapshotter()
         let reverse = try OwnerName("10.in-addr.arpa")
         server.view.setZones([try server.makeZone("10.in-addr.arpa", ["@ NS ns.test."])])
-        server.view.setAwaitsSource(true)
+        server.set(.unreadSource, to: true)
         #expect(snapshotter.refreshNow()?.unavailable.contains(reverse) == true)
-        server.view.setAwaitsSource(false)
+        server.set(.unreadSource, to: false)
         #expect(snapshotter.refreshNow()?.zones[reverse] != nil)
     }
 

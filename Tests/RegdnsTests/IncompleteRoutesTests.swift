@@ -112,13 +112,31 @@ struct IncompleteRoutesTests {
         #expect(await status(.post, "/api/v1/heartbeats", #"{"ids":["a"]}"#) == 503)
     }
 
-    @Test("If it has never synced, only backups, exports and Prometheus's targets are refused")
-    func neverSynced() async throws {
+    /// The reads that clients make before they write, and those whose empty response denies nothing.
+    private static let unrestrictedReads = [
+        "/ui/", "/v1/agent/", "/v1/status/", "/v1/operator/", "/v1/catalog/datacenters", "/v1/catalog/nodes",
+        "/v1/coordinate/", "/api/v1/policies/", "/api/v1/definitions/", "/api/v1/down-services", "/api/v1/history",
+        "/api/v1/events", "/api/v1/skipped",
+    ]
+
+    @Test(
+        "Before it has synced, an empty node accepts writes and denies nothing",
+        arguments: [Completeness.Gap.neverSynced, .unconfirmed])
+    func unconfirmed(gap: Completeness.Gap) async throws {
         let expected = try await Self().statuses()
-        registry.completeness.set(.neverSynced, to: true)
-        for (result, usual) in zip(try await statuses(), expected) {
-            let isSnapshot = (Self.snapshots + ["/api/v1/site/exports"]).contains { result.path.hasPrefix($0) }
-            #expect(result.status == (isSnapshot ? 503 : usual.status), "\(result.method) \(result.path)")
+        registry.completeness.set(gap, to: true)
+        for ((method, path, status), usual) in zip(try await statuses(), expected) {
+            let isBackup = path.hasPrefix("/api/v1/backup") || path.hasPrefix("/api/v1/export")
+            if method != .get || Self.aboutTheNode.contains(path) || isBackup && gap == .unconfirmed {
+                #expect(status == usual.status, "\(method) \(path)")
+            } else if Self.unrestrictedReads.contains(where: path.hasPrefix) || path.hasSuffix("/delta") {
+                #expect(status == usual.status || status == 503, "\(path)")
+            } else {
+                #expect(status == 503, "\(path)")
+            }
+        }
+        for path in ["/api/v1/services/-", "/api/v1/policies/none", "/api/v1/definitions/none"] {
+            #expect(await status(.get, path) == 404, "\(path)")
         }
     }
 

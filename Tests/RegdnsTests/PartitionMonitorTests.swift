@@ -13,15 +13,6 @@ struct PartitionMonitorTests {
         #expect(monitor.problem == nil)
     }
 
-    @Test func aLoneNodeWaitsForPeersToReconnect() {
-        var monitor = PartitionMonitor()
-        monitor.record(present: 1, now: 5)
-        monitor.record(present: 1, now: PartitionMonitor.reconnectTime)
-        #expect(monitor.problem != nil)
-        monitor.record(present: 1, now: PartitionMonitor.reconnectTime + 5)
-        #expect(monitor.problem == nil)
-    }
-
     @Test func nodesThatLeaveAreNotMissed() {
         var monitor = PartitionMonitor()
         monitor.record(present: 2, now: 0)

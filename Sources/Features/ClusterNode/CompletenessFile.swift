@@ -2,13 +2,16 @@ import Files
 import FoundationEssentials
 import Logging
 import RegistryStore
+import Replication
 import Synchronization
 
-/// Persists the gaps that outlast a restart, as their names in the file `completeness` of the data directory. Older
-/// releases ignore the file.
+/// Persists the gaps that outlast a restart, as their names in the file `completeness` of the data directory. Without
+/// gaps, the file has the word `complete`, and `synced` or `declared`. Readers ignore words that they do not know.
 final class CompletenessFile: Sendable {
     private static let persistedGaps: [Completeness.Gap] = [.refusedEntries, .neverSynced]
-    private static let complete = "complete"
+    private static let complete: String = "complete"
+    private static let synced: String = "synced"
+    private static let declared: String = "declared"
 
     private let path: String
     private let logger: Logger
@@ -22,28 +25,41 @@ final class CompletenessFile: Sendable {
 
     private static func path(in directory: String) -> String { directory + "/completeness" }
 
-    /// Returns the gaps that a node starts with.
-    ///
-    /// - Parameter startsEmpty: Whether the node expects peers and has no entries.
-    static func initialGaps(in directory: String?, startsEmpty: Bool) -> Set<Completeness.Gap> {
-        let bytes = directory.flatMap { try? TextFile.read(path(in: $0), maxBytes: 256) } ?? []
-        let words = String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isWhitespace).map(String.init)
-        let gaps = Set(persistedGaps.filter { words.contains($0.name) })
-        return gaps.isEmpty && startsEmpty && !words.contains(complete) ? [.neverSynced] : gaps
+    /// What the previous run saved.
+    struct Content {
+        private let words: [String]
+
+        init(in directory: String?) {
+            let bytes: [UInt8] = directory.flatMap { try? TextFile.read(path(in: $0), maxBytes: 256) } ?? []
+            words = String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isWhitespace).map(String.init)
+        }
+
+        /// Returns the gaps that a node starts with.
+        ///
+        /// - Parameter startsEmpty: Whether the node expects peers and has no entries.
+        func gaps(startsEmpty: Bool) -> Set<Completeness.Gap> {
+            let gaps = Set(persistedGaps.filter { words.contains($0.name) })
+            return gaps.isEmpty && startsEmpty && !words.contains(complete) ? [.neverSynced] : gaps
+        }
+
+        /// Releases up to 0.4.0 do not save who confirmed the data. It was the operator if the node never had a peer.
+        func isDeclared(knowsPeers: Bool) -> Bool { words.contains(declared) || words == [complete] && !knowsPeers }
     }
 
-    /// Writes the file if the gaps have changed. It blocks until the disk has it.
+    /// Writes the file if its content has changed. It blocks until the disk has it.
     ///
-    /// - Parameter isConfirmed: Whether a peer or the operator vouches for the data. Otherwise a node without gaps
-    ///   only expects no peers, which its next start may change.
     /// - Returns: False if the file cannot be written.
     @discardableResult
-    func save(_ completeness: Completeness, isConfirmed: Bool) -> Bool {
+    func save(_ completeness: Completeness, _ confirmation: DataConfirmation) -> Bool {
         state.withLock { state in
-            let names = Self.persistedGaps.filter(completeness.has).map(\.name)
-            // An earlier confirmation stays valid.
-            guard !names.isEmpty || isConfirmed || state.saved?.contains(Self.complete) == false else { return true }
-            let text = (names.isEmpty && isConfirmed ? [Self.complete] : names).map { $0 + "\n" }.joined()
+            var words: [String] = Self.persistedGaps.filter(completeness.has).map(\.name)
+            if words.isEmpty, confirmation == .synced || confirmation == .declared {
+                words = [Self.complete, confirmation == .synced ? Self.synced : Self.declared]
+            }
+            // An earlier confirmation stays valid. A node without one may only expect no peers, which its next start
+            // can change.
+            guard !words.isEmpty || state.saved?.contains(Self.complete) == false else { return true }
+            let text: String = words.map { $0 + "\n" }.joined()
             guard text != state.saved else { return true }
             do {
                 if !FileManager.default.fileExists(atPath: path) { try Data().write(to: URL(filePath: path)) }

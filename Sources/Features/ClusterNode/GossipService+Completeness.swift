@@ -3,43 +3,108 @@ import Logging
 import Memberlist
 import RegistryStore
 import Replication
+import Synchronization
 
-/// Persists whether this node has the cluster's data, and handles the cases in which no peer can confirm that.
+/// Persists and reports whether this node has the cluster's data, and handles the cases in which no peer can confirm
+/// that.
 extension GossipService {
+    /// How long peers of every release take at most to reconnect to a node that has restarted, in milliseconds.
+    static let reconnectTime: Milliseconds = 40_000
+    /// The longest interval between checks whether the seeds name only this node.
+    private static let maxSeedCheckInterval: Duration = .seconds(30)
+
     var completeness: Completeness { replication.registry.completeness }
 
-    /// Saves the initial gaps before the node accepts writes, after which it would no longer start empty.
-    func recordInitialCompleteness() { completenessFile?.save(completeness, isConfirmed: false) }
+    /// Call this before the node accepts writes, after which it would no longer start empty.
+    @discardableResult
+    func saveCompleteness() -> Bool { completenessFile?.save(completeness, replication.confirmation) != false }
 
     /// Makes the node's data count as complete, at the operator's request.
     func declareComplete() throws(ClusterError) {
         if let refusal = replication.declareComplete(on: node) { throw .refused(refusal) }
         logger.notice("the operator declared this node complete")
-        guard completenessFile?.save(completeness, isConfirmed: true) != false else {
+        guard saveCompleteness() else {
             throw .unavailable("the declaration cannot be saved in the data directory; see the server's log")
         }
     }
 
-    /// Saves every change until the task is cancelled.
+    /// Saves and logs every change until the task is cancelled.
     func followCompleteness() async {
         let (changes, changed) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
         completeness.observe { _ in changed.yield() }
-        if completeness.has(.neverSynced), await seedsNameOnlyThisNode() { replication.expectNoPeers(on: node) }
-        guard let completenessFile else { return }
-        func save() -> Bool {
-            completenessFile.save(completeness, isConfirmed: !replication.status.agreements.isEmpty)
+        await withDiscardingTaskGroup { group in
+            group.addTask { await self.checkSeeds() }
+            // This also retries a failed save.
+            group.addTask { while (try? await Task.sleep(for: Self.pause)) != nil { changed.yield() } }
+            var logged: String?
+            for await _ in changes {
+                saveCompleteness()
+                if logged != nil, replication.confirmation == .synced {
+                    logger.notice("this node has synced with a peer")
+                    logged = nil
+                }
+                // A node that has just met its peers is about to sync.
+                guard let problem = confirmationProblem, problem != logged, replication.status.peers.isEmpty else {
+                    continue
+                }
+                logger.warning("\(problem)")
+                logged = problem
+            }
         }
-        for await _ in changes {
-            while !save(), (try? await Task.sleep(for: Self.pause)) != nil {}
-        }
-        _ = save()
+        saveCompleteness()
     }
 
-    /// Whether seeds are configured, all of them resolve to this node, and nothing else makes it expect peers.
+    /// The effect and the remedy if the node is ready although it has not synced with the peers that it expects.
+    var confirmationProblem: String? {
+        let confirmation: DataConfirmation = replication.confirmation
+        guard confirmation == .awaited || confirmation == .overdue, replication.notReady == nil else { return nil }
+        let cause: String =
+            !replication.status.peers.isEmpty
+            ? "this node has not synced with its peers yet"
+            : configuration.hasPeerDiscovery
+                ? "no other member has responded since startup"
+                : "no seed nodes are configured and no other member has responded since startup"
+        let refused: String = completeness.has(.neverSynced) ? "backups and zone transfers" : "zone transfers"
+        let effect: String =
+            confirmation == .overdue
+            ? "names registered on other nodes get NXDOMAIN"
+            : "missing names get SERVFAIL, empty lists get 503, \(refused) are refused"
+        let remedy: String =
+            (view?.transport.wrongLabel ?? 0) > 0
+            ? "a node with a different --cluster-name was ignored, so use the same name on all nodes"
+            : configuration.hasPeerDiscovery
+                ? "check --join or --join-dir, and that the other nodes are running and reachable"
+                : "list all nodes in --join"
+        return "\(cause), so \(effect), and revocations of tokens may be unknown; \(remedy); if no peer has newer "
+            + "data, as in a new cluster, run 'regdns members --declare-complete'"
+    }
+
+    package var isolationReason: String? {
+        if hasLeft { return "this node has left its cluster" }
+        return switch replication.confirmation {
+        case .overdue: "this node has seen no other member since it started"
+        case .presumed where clock.monotonicMilliseconds() < reconnectDeadline:
+            "this node has just started, and has seen no other member yet"
+        default: partition.withLock { $0.problem }
+        }
+    }
+
+    /// Stops waiting for peers if the seeds name only this node. A name may not resolve yet when the node starts.
+    private func checkSeeds() async {
+        guard configuration.hasPeerDiscovery, configuration.directory == nil, configuration.minPeers == 0 else {
+            return
+        }
+        var interval: Duration = Self.pause
+        while await !seedsNameOnlyThisNode() {
+            guard replication.confirmation == .awaited, (try? await Task.sleep(for: interval)) != nil else { return }
+            interval = min(interval * 2, Self.maxSeedCheckInterval)
+        }
+        // The records of `--join-dns` will name the peers that join later.
+        if configuration.names.isEmpty { localTags.change { $0.lacksSeeds = true } }
+        if files?.knowsPeers != true { replication.expectNoPeers(on: node) }
+    }
+
     private func seedsNameOnlyThisNode() async -> Bool {
-        guard configuration.hasPeerDiscovery, configuration.directory == nil, configuration.minPeers == 0,
-            files?.knowsPeers != true
-        else { return false }
         var found: [[GossipAddress]] = []
         for seed in configuration.seeds { found.append((try? await lookup.addresses(of: seed)) ?? []) }
         for name in configuration.names { found.append((try? await lookup.members(named: name)) ?? []) }

@@ -2,6 +2,7 @@ import DNSServer
 package import FeatureAPI
 import Logging
 import Memberlist
+import RegistryStore
 import Replication
 import Settings
 
@@ -17,6 +18,21 @@ extension GossipService {
                 group.cancelAll()
             }
         }
+    }
+
+    /// Dials the members that `SeedRedialer` chooses, until the task is cancelled.
+    func redialSeeds() async {
+        var redialer = SeedRedialer()
+        repeat {
+            guard membership.phase == .joined, let members = try? await node.members() else {
+                redialer = SeedRedialer()
+                continue
+            }
+            let others: [Member] = members.filter { $0.name != node.name }
+            let targets: [GossipAddress] = redialer.targets(among: others, now: clock.monotonicMilliseconds())
+            // A dial that gets no response must not delay the next one. It ends at its timeout or at shutdown.
+            if !targets.isEmpty { Task { [node] in _ = try? await node.exchange(with: targets) } }
+        } while (try? await Task.sleep(for: Self.pause)) != nil
     }
 
     /// Advertises the new address when the machine's changes, if the settings leave the choice to the node.

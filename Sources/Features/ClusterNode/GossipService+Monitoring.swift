@@ -89,14 +89,6 @@ extension GossipService {
         }
     }
 
-    package var isolationReason: String? {
-        if hasLeft { return "this node has left its cluster" }
-        guard [nil, .peersNotPersisted].contains(monitor.isolation) else {
-            return "this node has seen no other member since it started"
-        }
-        return partition.withLock { $0.problem }
-    }
-
     private func reportSize(_ present: Int) {
         switch monitor.checkSize(present) {
         case .missing(let present):
@@ -106,8 +98,6 @@ extension GossipService {
         case .whole: logger.notice("cluster is back to its expected size", metadata: ["present": "\(present)"])
         case nil: break
         }
-        guard membership.phase == .joined, let problem = monitor.checkIsolation(present) else { return }
-        logger.warning("\(problem.text)")
     }
 
     /// Returns the other regdns members that are neither dead nor have left.
@@ -124,7 +114,6 @@ package final class ClusterMonitor: Sendable {
         /// The running total of undecryptable packets and streams, sampled with each view over the last minute.
         var undecryptable = [0]
         var size: ClusterSizeMonitor
-        var isolation: IsolationMonitor
         var markerUsage = RevisionMarkerUsage()
     }
 
@@ -133,9 +122,7 @@ package final class ClusterMonitor: Sendable {
 
     private let state: Mutex<State>
 
-    package init(size: ClusterSizeMonitor, isolation: IsolationMonitor) {
-        state = Mutex(State(size: size, isolation: isolation))
-    }
+    package init(size: ClusterSizeMonitor) { state = Mutex(State(size: size)) }
 
     /// The expected number of members.
     var expectedSize: Int {
@@ -167,11 +154,6 @@ package final class ClusterMonitor: Sendable {
         state.withLock { exchange(&$0.markerUsage, with: usage) }
     }
 
-    var isolation: IsolationMonitor.Problem? { state.withLock { $0.isolation.problem } }
-
     /// Records the number of members and returns a change in the cluster's size status, if there is one.
     func checkSize(_ present: Int) -> ClusterSizeMonitor.Event? { state.withLock { $0.size.check(present) } }
-
-    /// Records the number of members and returns a newly detected problem with this node being alone, if there is one.
-    func checkIsolation(_ present: Int) -> IsolationMonitor.Problem? { state.withLock { $0.isolation.check(present) } }
 }

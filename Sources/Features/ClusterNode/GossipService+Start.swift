@@ -18,13 +18,15 @@ extension GossipService {
         var environment = SyncEnvironment()
         environment.clock = clock
         environment.logger = logger
-        var settings = configuration.replicatorSettings(
-            node: context.node, knowsPeers: GossipFiles(dataDirectory)?.knowsPeers ?? false)
+        let knowsPeers: Bool = GossipFiles(dataDirectory)?.knowsPeers ?? false
+        var settings = configuration.replicatorSettings(node: context.node, knowsPeers: knowsPeers)
         settings.maxQueuedBytes = context.memory.scaled(settings.maxQueuedBytes, like: .sync, minimum: 512 << 10)
         let expectsPeers: Bool = settings.expectsPeers || configuration.minPeers > 0 || configuration.size > 1
-        settings.initialGaps = CompletenessFile.initialGaps(
-            in: server.storage?.isNew == true ? nil : dataDirectory,
-            startsEmpty: expectsPeers && registry.counts().entries == 0)
+        let isFirstRun: Bool = server.storage?.isNew ?? true
+        let saved = CompletenessFile.Content(in: isFirstRun ? nil : dataDirectory)
+        settings.initialGaps = saved.gaps(startsEmpty: expectsPeers && registry.counts().entries == 0)
+        settings.initialConfirmation =
+            saved.isDeclared(knowsPeers: knowsPeers) ? .declared : expectsPeers ? .awaited : .presumed
         if expectsPeers, server.storage?.wasDamaged == true { settings.initialGaps.insert(.neverSynced) }
         let replication = ReplicationService(
             settings,
@@ -37,11 +39,11 @@ extension GossipService {
         let gossip = try await GossipService.start(
             GossipService.Dependencies(
                 configuration: configuration, sockets: context.sockets, registry: registry, replication: replication,
-                view: view, protection: dns.protection, dataDirectory: dataDirectory,
+                view: view, protection: dns.protection, dataDirectory: dataDirectory, isFirstRun: isFirstRun,
                 unmanagedKinds: plan.absentAPIs.compactMap(\.recordKind),
                 lookup: .system(servers: plan.resolvers()), readiness: context.parts.readiness, clock: clock,
                 logger: logs.logger("gossip")))
-        gossip.recordInitialCompleteness()
+        gossip.saveCompleteness()
         await context.connectionLimiter.manage(for: gossip.node.listener, "--gossip", usesReserve: true)
         return gossip
     }

@@ -47,7 +47,7 @@ extension GossipService: ServerPart {
             (name: "gossip", value: boundAddress),
             (name: "members", value: counts.isEmpty ? "not known yet" : counts.joined(separator: ", ")),
             (name: "gossip_encryption", value: view?.keys.isEmpty ?? configuration.keys.isEmpty ? "off" : "on"),
-            (name: "completeness", value: completeness.gap?.name ?? "complete"),
+            (name: "completeness", value: (completeness.gap ?? completeness.missingConfirmation)?.name ?? "complete"),
         ]
     }
 
@@ -61,10 +61,7 @@ extension GossipService: ServerPart {
         for peer in view.map({ peers($0) }) ?? [] where peer.tags.mistakesRevisions {
             add("\(peer.member.name) treats other nodes' etcd revisions as its own; upgrade or restart it")
         }
-        if let isolation = monitor.isolation { add(isolation.text) }
-        if completeness.gap == .neverSynced {
-            add("backups and zone transfers are refused: \(Completeness.Gap.neverSynced.explanation)")
-        }
+        if let problem = confirmationProblem { add(problem) }
         if monitor.isUndecryptableRising {
             add("cannot decrypt gossip from another node (see the log); use the same gossip key on all nodes")
         }

@@ -27,6 +27,8 @@ package final class GossipService: Service {
         package let protection: ResponseProtection
         /// Nil if nothing is persisted across restarts.
         package let dataDirectory: String?
+        /// Whether the node has no data of an earlier run.
+        package let isFirstRun: Bool
         /// See `NodeCapabilities.unmanagedKinds`.
         package let unmanagedKinds: [Namespace.Kind]
         package let lookup: NameLookup
@@ -58,6 +60,8 @@ package final class GossipService: Service {
     package let files: GossipFiles?
     /// Nil without a data directory.
     let completenessFile: CompletenessFile?
+    /// Until this monotonic time, the node may belong to a cluster that has yet to reconnect.
+    let reconnectDeadline: Milliseconds
     private let adoptionFile: AdoptionFile?
     /// Discovers peers and joins them.
     let joiner: GossipJoiner
@@ -89,6 +93,7 @@ package final class GossipService: Service {
         tags.capabilities.unmanagedKinds = dependencies.unmanagedKinds
         tags.searchesEpochs = dependencies.configuration.keys.followsDate
         tags.isNewcomer = dependencies.registry.isNewcomer
+        tags.lacksSeeds = !dependencies.configuration.hasPeerDiscovery
         tags.mark = dependencies.configuration.mark
         tags.take(chain)
         dependencies.protection.use(clusterSecrets: chain.cookieSecrets)
@@ -127,12 +132,9 @@ package final class GossipService: Service {
         clock = dependencies.clock
         adoptionFile = dependencies.dataDirectory.map { AdoptionFile($0, logger: dependencies.logger) }
         nodeMembership = .shared(by: dependencies.registry, resuming: adoptionFile?.load())
-        let isolation = IsolationMonitor(
-            hasPeerDiscovery: dependencies.configuration.hasPeerDiscovery, persistsPeers: files != nil,
-            knewPeers: files?.knowsPeers ?? false)
+        reconnectDeadline = dependencies.isFirstRun ? clock.monotonicMilliseconds() + Self.reconnectTime : .min
         localTags = LocalTags(tags)
-        monitor = ClusterMonitor(
-            size: ClusterSizeMonitor(wanted: dependencies.configuration.size), isolation: isolation)
+        monitor = ClusterMonitor(size: ClusterSizeMonitor(wanted: dependencies.configuration.size))
         joiner = GossipJoiner(
             node, dependencies.configuration.joinSettings(own: node.address, candidates: files?.candidates),
             lookup: dependencies.lookup,
@@ -180,6 +182,7 @@ package final class GossipService: Service {
                 group.addTask { await self.followEpochs() }
                 group.addTask { await self.openDNS() }
                 group.addTask { await self.followCompleteness() }
+                group.addTask { await self.redialSeeds() }
                 group.addTask { await self.adoptionFile?.follow(self.nodeMembership.adoptions) }
             }
         }

@@ -24,6 +24,8 @@ struct GossipTags: Hashable, Sendable {
     var searchesEpochs: Bool = false
     /// See `Registry.isNewcomer`.
     var isNewcomer: Bool = false
+    /// Whether the node's settings name no other node, so that after a restart its peers have to find it.
+    var lacksSeeds: Bool = false
     /// The marker embedded in the revisions and lease IDs that this node gives to etcd clients. It is 0 until chosen.
     var revisionMarker: UInt8 = 0
     /// For each shared source, by short name, whether this node currently has access to it.
@@ -64,6 +66,7 @@ struct GossipTags: Hashable, Sendable {
         if let epoch { tags["e"] = "\(epoch)" }
         if epoch != nil, searchesEpochs { tags["es"] = "1" }
         if isNewcomer { tags["nw"] = "1" }
+        if lacksSeeds { tags["ns"] = "1" }
         if revisionMarker != 0 { tags["m"] = "\(revisionMarker)" }
         tags["z"] = zoneSerials
         if !keys.isEmpty { tags["k"] = keys.joined(separator: ",") }
@@ -117,6 +120,7 @@ package struct PeerTags: Sendable {
     package var epoch: UInt32? { tags?["e"].flatMap { UInt32($0) } }
     var searchesEpochs: Bool { tags?["es"] != nil }
     var isNewcomer: Bool { tags?["nw"] != nil }
+    var lacksSeeds: Bool { tags?["ns"] != nil }
     package var revisionMarker: UInt8? { tags?["m"].flatMap { UInt8($0) } }
     var zoneSerials: String? { tags?["z"] }
     /// The origin ID of the peer's process, in hexadecimal.

@@ -104,6 +104,9 @@ package struct ConsulAPI: Sendable {
             return options.has("recurse") || options.has("keys")
         }
         routes.declare("ConsulGetKey", reading: .oneEntry(isList: listsKeys))
+        // A client that misses its service at the agent registers it again.
+        routes.declare(
+            readsBeforeWrites: "ConsulAgentService", "ConsulAgentServices", "ConsulAgentChecks", "ConsulAgentHealth")
         routes.declare(Self.scopedOperations.map { "Consul" + $0 }, scopedTokens: .admitted)
         routes.declare(["ConsulTransaction"], scopedTokens: .admittedWithAnyMethod)
         routes.declare("ConsulAgentRegister", registering: .field(["Name"]))

@@ -52,9 +52,8 @@ extension DNSView {
         resolver.isNameClaimed = dynamic.contains { [.a, .aaaa, .cname].contains($0.type) }
         resolver.isForUpdate = true
         let zone = resolver.servedZone(of: name)
-        guard base.hasContent, !lacksEntries, isRegistryCurrent(now: now), zone?.authority.isKnown != false else {
-            return nil
-        }
+        guard base.hasContent, !hasRejectedEntries, isRegistryCurrent(now: now), zone?.authority.isKnown != false
+        else { return nil }
         var rrsets: [RRType: Set<[UInt8]>] = [:]
         let file = zone?.find(name, table)
         let fileTypes = (file?.types ?? []).filter { !Self.registrationTypes.contains($0) }

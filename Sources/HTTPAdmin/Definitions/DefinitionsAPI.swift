@@ -40,6 +40,7 @@ package struct DefinitionsAPI: Sendable {
             try await undefine(invocation)
         }
         routes.declare("GetDefinition", reading: .oneEntry())
+        routes.declare(readsBeforeWrites: "GetDefinition")
     }
 
     /// Returns the namespace and key of a service's definition.
@@ -139,7 +140,7 @@ package struct DefinitionsAPI: Sendable {
         json.endObject()
         if listed < found.totalCount { json.member("next", last) }
         json.endObject()
-        return .json(.ok, json)
+        return HTTPResponse.json(.ok, json).listing(isEmpty: listed == 0)
     }
 
     private static func after(_ query: String?) throws(APIError) -> String? {

@@ -162,12 +162,13 @@ package struct HealthAPI: Sendable {
 
     private func list(_ namespace: Namespace) throws(APIError) -> HTTPResponse {
         try writer.checkContent(failing: "Failed to list drains")
-        return .json(.ok) { json in
+        let drains = health.drains(in: namespace)
+        return HTTPResponse.json(.ok) { json in
             json.name("drains")
             json.beginArray()
-            for record in health.drains(in: namespace) { json.write(record) }
+            for record in drains { json.write(record) }
             json.endArray()
-        }
+        }.listing(isEmpty: drains.isEmpty)
     }
 
     private static func optionalBody(

@@ -41,6 +41,7 @@ package struct PoliciesAPI: Sendable {
         add(.get, "/api/v1/policies", "ListPolicies") { invocation throws(APIError) in try list(invocation) }
         let pattern = "/api/v1/policies/{service}"
         add(.get, pattern, "GetPolicy") { invocation throws(APIError) in try await get(invocation) }
+        routes.declare(readsBeforeWrites: "GetPolicy")
         add(.put, pattern, "SetPolicy") { invocation throws(APIError) in try await set(invocation) }
         add(.delete, pattern, "DeletePolicy") { invocation throws(APIError) in try await delete(invocation) }
     }
@@ -125,7 +126,8 @@ package struct PoliciesAPI: Sendable {
         try writer.checkContent(failing: "Failed to list policies")
         let entries = registry.range(namespace: invocation.namespace.with(.policies), lower: [], upper: nil).entries
         let policies = RoutingPolicy.list(entries).map { json($0.policy, of: $0.service, for: invocation) }
-        return .json(.ok) { $0.member("policies", json: .array(policies)) }
+        return HTTPResponse.json(.ok) { $0.member("policies", json: .array(policies)) }.listing(
+            isEmpty: policies.isEmpty)
     }
 
     /// Adds the policy's state if the request has `explain=true`. Earlier releases ignore the query, so no value fails.

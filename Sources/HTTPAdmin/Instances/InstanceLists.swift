@@ -34,6 +34,8 @@ struct InstanceLists: Sendable {
         add("/api/v1/instances", "ListInstances", failing: "Failed to list instances", instances)
         add("/api/v1/services", "ListServices", failing: "Failed to list services", services)
         add("/api/v1/services/{name}", "ListServiceInstances", failing: Self.serviceFailure, service)
+        // The CLI selects a server for a backup, a restore or an undo with this request.
+        routes.declare(readsBeforeWrites: "ListServiceInstances") { $0.target == "/api/v1/services/-" }
     }
 
     private static let serviceFailure: String = "Failed to enumerate service names"
@@ -118,11 +120,13 @@ struct InstanceLists: Sendable {
                 json.name("instances")
                 json.beginArray()
                 var policy: (service: String, effects: PolicyEffects)?
+                var isEmpty: Bool = true
                 for (index, entry) in entries.enumerated() {
                     if Self.shouldYield(index) { await Task.yield() }
                     guard var view = InstanceView(entry, in: registry, names: names, showing: local),
                         filter.matches(view)
                     else { continue }
+                    isEmpty = false
                     view.hasUsualNames = isUsual
                     if fields.needsPolicyEffects, let names {
                         // The entries are sorted by service.
@@ -136,7 +140,7 @@ struct InstanceLists: Sendable {
                 }
                 json.endArray()
                 json.endObject()
-                return tag.response(json)
+                return tag.response(json).listing(isEmpty: isEmpty)
             }
         }
     }
@@ -157,7 +161,8 @@ struct InstanceLists: Sendable {
         json.beginObject()
         json.name("services")
         json.beginArray()
-        for (index, service) in registry.serviceNames(namespace: namespace).enumerated() {
+        let services: [String] = registry.serviceNames(namespace: namespace)
+        for (index, service) in services.enumerated() {
             if Self.shouldYield(index) { await Task.yield() }
             tag.add(service)
             json.string(service)
@@ -179,6 +184,6 @@ struct InstanceLists: Sendable {
             json.endObject()
         }
         json.endObject()
-        return try meter.finish(tag.response(json))
+        return try meter.finish(tag.response(json)).listing(isEmpty: services.isEmpty)
     }
 }

@@ -129,7 +129,8 @@ final class Explainer: Sendable {
         }
         let maxTTL = registry.deadlines.maxAnswerSeconds
         if maxTTL != .max {
-            let text = "TTLs are capped at \(maxTTL) s while the store is unreachable."
+            let period: String = registry.isMirror ? "while the store is unreachable" : "until this node has synced"
+            let text = "TTLs are capped at \(maxTTL) s \(period)."
             reasons.append(AnswerReason(.ttl, text))
         }
         if let absent { reasons += removals(absent, notes) }
@@ -202,6 +203,8 @@ final class Explainer: Sendable {
             return "\(name) cannot be resolved until the data of its domain has been loaded."
         case .notReady? where notes.contents.awaitsSite:
             return "\(name) cannot be resolved until this node has the other site's instances; see 'regdns status'."
+        case .notReady? where registry.completeness.missingConfirmation != nil && view.isFilled:
+            return "This node does not know \(name), but has not synced with a peer yet; see 'regdns status'."
         case .notReady?: return "The registry has not finished loading or may be out of date."
         case .invalidData?: return "\(name) cannot be resolved because its zone file failed to load."
         case .noReachableAuthority?, .networkError?: return "No upstream server could be reached."

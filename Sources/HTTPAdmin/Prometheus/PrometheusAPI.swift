@@ -54,14 +54,16 @@ package struct PrometheusAPI: Sendable {
             try await ResponseMeter.respond(items: entries.count, contentType: HTTPResponse.jsonType) {
                 meter throws(APIError) in
                 var json = JSONWriter()
+                var isEmpty: Bool = true
                 json.beginArray()
                 for entry in registry.localHealth.results.shown(entries) {
                     guard let target = ScrapeTarget(entry, in: registry), filter.matches(target) else { continue }
+                    isEmpty = false
                     target.write(into: &json)
                     try await meter.flush(json.count) { json.takeBytes() }
                 }
                 json.endArray()
-                return .json(.ok, json)
+                return HTTPResponse.json(.ok, json).listing(isEmpty: isEmpty)
             }
         }
     }

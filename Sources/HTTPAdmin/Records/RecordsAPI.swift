@@ -46,10 +46,10 @@ package struct RecordsAPI: Sendable {
                 if let record = DynamicRecord(entry) { records.append(record.json) }
             }
         }
-        return .json(.ok) { json in
+        return HTTPResponse.json(.ok) { json in
             json.member("records", json: .array(records))
             if let next { json.member("next", String(decoding: next, as: UTF8.self)) }
-        }
+        }.listing(isEmpty: records.isEmpty && next == nil)
     }
 
     /// Returns the keys that the parameters `name` and `after` select, or nil if they exclude each other.

@@ -11,10 +11,33 @@ extension Replicator {
         completePeers.isEmpty && !peers.contains { leaseManager.fullMembers.containsSorted($0) }
     }
 
-    /// Syncs a node that became ready alone and has met peers since.
+    /// Syncs a node that became ready alone and has met peers since, or stops waiting for them.
     mutating func tickFirstSync() {
-        guard hasNeverSynced, phase == .ready else { return }
-        if confirmData(since: .min, with: mayBeNewCluster ? peers : []) { hasNeverSynced = false }
+        guard confirmation != .synced, phase == .ready else { return }
+        let isSynced: Bool =
+            confirmation == .awaited
+            ? confirmData(since: .min, with: mayBeNewCluster || !hasNeverSynced ? peers : []) : !repair.agreedAt.isEmpty
+        if isSynced {
+            recordFirstSync()
+        } else if confirmation == .awaited, !hasNeverSynced, completePeers.isEmpty,
+            now.monotonic >= confirmationDeadline
+        {
+            confirmation = .overdue
+        }
+    }
+
+    mutating func recordFirstSync() { (hasNeverSynced, confirmation) = (false, .synced) }
+
+    /// Handles meeting a cluster that has run without this node, such as a seed that has restarted and knows no peers.
+    mutating func awaitConfirmation() {
+        guard confirmation != .synced, confirmation != .awaited else { return }
+        (confirmation, confirmationDeadline) = (.awaited, now.monotonic &+ DataConfirmation.timeout)
+    }
+
+    /// Stops waiting for peers, unless the node has evidence of some.
+    mutating func expectNoPeers() {
+        guard confirmation == .awaited, peers.isEmpty, !bootstrap.knowsOfCluster else { return }
+        (hasNeverSynced, confirmation) = (false, .presumed)
     }
 
     /// Returns whether the node has been in sync after `time` with a complete peer or, if there is none, with all of

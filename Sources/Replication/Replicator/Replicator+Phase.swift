@@ -118,7 +118,8 @@ extension Replicator {
         guard !hasContent || !(isEnough || hasFailedTooOften && !synced.isEmpty) else {
             phase = .ready
             bootstrap.awaitsKnownData = false
-            if mayBeNewCluster || completePeers.contains(where: bootstrap.isSynced) { hasNeverSynced = false }
+            let hasSource: Bool = mayBeNewCluster || completePeers.contains(where: bootstrap.isSynced)
+            if hasSource || !hasNeverSynced { recordFirstSync() }
             return
         }
         guard !isBootstrapping else { return }

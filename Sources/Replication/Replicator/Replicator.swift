@@ -54,6 +54,9 @@ package struct Replicator: Sendable {
     package internal(set) var hasNeverSynced: Bool
     /// The peers that advertise the same, sorted bytewise.
     var neverSyncedPeers: [String] = []
+    package internal(set) var confirmation: DataConfirmation
+    /// When an awaited confirmation becomes overdue, in monotonic milliseconds.
+    var confirmationDeadline: Int64
     /// When the once-a-second work (the clock skew check and tombstone cleanup) is due next.
     private var nextSecond: Int64
 
@@ -77,6 +80,9 @@ package struct Replicator: Sendable {
         joiningSince = now.monotonic
         leaseHoldEnd = now.monotonic &+ ReplicatorSettings.maxLeaseHold
         hasNeverSynced = settings.initialGaps.contains(.neverSynced)
+        confirmation =
+            hasNeverSynced ? .awaited : settings.initialConfirmation ?? (phase == .joining ? .awaited : .presumed)
+        confirmationDeadline = now.monotonic &+ DataConfirmation.timeout
         if settings.initialGaps.contains(.refusedEntries) {
             (overflow.rejectedAt, overflow.isInherited) = (now.monotonic, true)
         }
@@ -116,8 +122,9 @@ package struct Replicator: Sendable {
         case .keyRejected(let address): if isStarting { bootstrap.keyRejectedBy = address }
         case .declareComplete:
             if bootstrap.keyRejectedBy != nil { (isStarting, bootstrap.keyRejectedBy) = (false, nil) }
-            (hasNeverSynced, bootstrap.awaitsKnownData) = (false, false)
+            (hasNeverSynced, bootstrap.awaitsKnownData, confirmation) = (false, false, .declared)
             endOverflow()
+        case .expectNoPeers: expectNoPeers()
         case .tick: tick()
         case .message(let bytes): receive(bytes)
         case .pulled(let id, let outcome):
@@ -168,6 +175,7 @@ package struct Replicator: Sendable {
         registry.setHasPeers(!peers.isEmpty)
         repair.forget(but: peers)
         if wasAlone, !peers.isEmpty { rejoinIfIsolated() }
+        if wasAlone, !completePeers.isEmpty { awaitConfirmation() }
         if hasLeft, wasAlone, !peers.isEmpty { rejoinAfterLeave() }
         if peers.isEmpty { queue.removeAll() }
         feed(.members(peers + [settings.node]))

@@ -24,6 +24,8 @@ package enum ReplicatorEvent: Sendable {
     case keyRejected(by: GossipAddress)
     /// The node's data counts as complete from now on, although no peer has confirmed that.
     case declareComplete
+    /// The node's seeds name only itself.
+    case expectNoPeers
     /// Sent about every 50 ms, and before any other event after a stall.
     case tick
     /// A message from a peer.

@@ -11,6 +11,8 @@ package struct ReplicatorSettings: Sendable {
     package var minPeers = 0
     /// Why the registry is incomplete at startup, apart from loading.
     package var initialGaps: Set<Completeness.Gap> = []
+    /// Nil to let `expectsPeers` and `minPeers` decide.
+    package var initialConfirmation: DataConfirmation?
     package var soloAfter: Int64 = 10_000
     /// The maximum size in bytes of a message sent in a packet.
     package var maxPayloadBytes = 1_300

@@ -63,7 +63,7 @@ package final class ReplicationService: GossipApplication {
         self.sync = sync
         state = Mutex(State(replicator: Replicator(settings, registry: registry, now: clock.now)))
         (pulls, pullRequests) = AsyncStream.makeStream(bufferingPolicy: .bufferingOldest(16))
-        for gap in settings.initialGaps { registry.completeness.set(gap, to: true) }
+        state.withLock { publishGaps(of: $0.replicator) }
     }
 
     // MARK: GossipApplication
@@ -174,6 +174,7 @@ package final class ReplicationService: GossipApplication {
             let isUnchanged = state.addresses.keys == addresses.keys && state.readyPeers == ready
             (state.addresses, state.readyPeers) = (addresses, ready)
             guard !isUnchanged else { return [] }
+            defer { publishGaps(of: state.replicator) }
             return state.replicator.step(
                 .peers(Array(addresses.keys), ready: ready), now: clock.now, random: &state.random)
         }
@@ -186,14 +187,24 @@ package final class ReplicationService: GossipApplication {
         let effects = state.withLock { state in
             // Under the lock, because waiting for the lock is not a stall either.
             state.replicator.recordRunning(until: monitor.runningUntil)
-            defer {
-                registry.completeness.set(.refusedEntries, to: state.replicator.lacksRoom)
-                registry.completeness.set(.neverSynced, to: state.replicator.hasNeverSynced)
-                if state.replicator.isReturning { registry.completeness.set(.loading, to: true) }
-            }
+            defer { publishGaps(of: state.replicator) }
             return events.flatMap { state.replicator.step($0, now: clock.now, random: &state.random) }
         }
         perform(effects, node)
+    }
+
+    private func publishGaps(of replicator: borrowing Replicator) {
+        let (completeness, isAwaited): (Completeness, Bool) = (
+            registry.completeness, replicator.confirmation == .awaited
+        )
+        registry.deadlines.maxAnswerSeconds = isAwaited ? DataConfirmation.maxTTL : .max
+        completeness.set(.refusedEntries, to: replicator.lacksRoom)
+        completeness.set(.neverSynced, to: replicator.hasNeverSynced)
+        // This order leaves no moment with long negative TTLs between the two states.
+        if isAwaited { completeness.set(.unconfirmed, to: true) }
+        completeness.set(.soleSurvivor, to: replicator.confirmation == .overdue)
+        completeness.set(.unconfirmed, to: isAwaited)
+        if replicator.isReturning { completeness.set(.loading, to: true) }
     }
 
     private func perform(_ effects: [ReplicatorEffect], _ node: GossipNode) {
@@ -352,7 +363,7 @@ package final class ReplicationService: GossipApplication {
     package func allowSkew(_ isAllowed: Bool, on node: GossipNode) { step([.allowSkew(isAllowed)], node) }
 
     /// Reports that the node's seeds name only itself, so that there is no peer to sync with.
-    package func expectNoPeers(on node: GossipNode) { step([.declareComplete], node) }
+    package func expectNoPeers(on node: GossipNode) { step([.expectNoPeers], node) }
 
     /// Makes the node's data count as complete, unless it can still get the missing data from a peer.
     ///
@@ -374,6 +385,8 @@ package final class ReplicationService: GossipApplication {
 
     /// The reason that the node is not ready, or nil if it is.
     package var notReady: String? { state.withLock { $0.replicator.notReady } }
+
+    package var confirmation: DataConfirmation { state.withLock { $0.replicator.confirmation } }
 
     /// Whether the node lacks writes of its peers that did not fit in its memory.
     package var lacksRoom: Bool { state.withLock { $0.replicator.lacksRoom } }

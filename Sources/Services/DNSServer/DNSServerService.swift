@@ -66,10 +66,7 @@ package final class DNSServerService: Service {
         registry.addObserver(view)
         registry.findRemoteNames(in: view)
         registry.countViewBytes { [view] in view.conflictBytes.load(ordering: .relaxed) }
-        registry.completeness.observe { [view] completeness in
-            view.setLacksEntries(completeness.missingEntries != nil)
-            view.setAwaitsSource(completeness.has(.unreadSource))
-        }
+        registry.completeness.observe { [view] in view.follow($0) }
         registry.localHealth.observe { [view, weak registry] results in
             if let registry { view.show(results, in: registry) }
         }

@@ -1,6 +1,7 @@
 """Exporting nodes that are cut off from their cluster or their store, but still respond."""
 
 import itertools
+import re
 import urllib.request
 from types import SimpleNamespace
 
@@ -16,6 +17,11 @@ def setUpModule():
 
 def move(node, address):
     node.register("web", f"{address}:80", instance_id="w", lease="never")
+
+
+def refusals(node):
+    found = re.search(r'regdns_http_requests_total\{.*"FollowSite".*"503".*\} (\d+)', node.call("GET", "/metrics"))
+    return int(found[1]) if found else 0
 
 
 class Isolation(SiteTest):
@@ -80,6 +86,22 @@ class Isolation(SiteTest):
         move(others[0], "10.2.0.1")
         empty = self.site("west", "--gossip", "127.0.0.1:0")
         east = self.site("east", west=[empty, *others])
+        self.wait_for_state(east, "connected")
+        self.expect(east, "west._site.web", "10.2.0.1")
+
+    def test_a_seed_that_restarts_empty_does_not_replace_the_copy(self):
+        seed = self.site("west", "--gossip", "10.77.0.1:7946", "--insecure", "--http", "127.0.0.1:8080", "--node", "n1")
+        other = self.site("west", "--gossip", "10.77.0.2:0", "--insecure", "--join", seed.gossip, "--node", "n2")
+        move(other, "10.2.0.1")
+        east = self.site("east", west=[seed])
+        until(east, "west._site.web", "10.2.0.1")
+        self.wait_for_state(east, "connected")
+        with dropping("10.77.0.2"):
+            seed.kill()
+            seed.start()
+            # Every second request of the follower accepts an isolated node.
+            wait_for(lambda: peer(east)["state"] == "degraded" or refusals(seed) >= 3, "the follower has tried", 60)
+            self.expect(east, "west._site.web", "10.2.0.1")
         self.wait_for_state(east, "connected")
         self.expect(east, "west._site.web", "10.2.0.1")
 

@@ -40,7 +40,8 @@ struct RevocationAPI: Sendable {
     private func read(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         try writer.checkContent(failing: "Failed to list the revocations")
         let records: [JSONValue] = Revocation.all(in: registry).map(\.json)
-        return .json(.ok, .object([("revocations", .array(records))] + (await lackingNodes())))
+        let body: JSONValue = .object([("revocations", .array(records))] + (await lackingNodes()))
+        return HTTPResponse.json(.ok, body).listing(isEmpty: records.isEmpty)
     }
 
     private func revoke(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
@@ -215,7 +216,7 @@ struct RevocationAPI: Sendable {
         return [
             ("older_nodes", .array(older.sorted().map(JSONValue.string))),
             ("unreachable_nodes", .array(members.filter { $0.state != .alive }.map { .string($0.name) })),
-            ("knows_all_nodes", .bool(!registry.isMirror)),
+            ("knows_all_nodes", .bool(!registry.isMirror && registry.completeness.missingConfirmation == nil)),
         ]
     }
 }

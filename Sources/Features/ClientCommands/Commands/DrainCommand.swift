@@ -69,11 +69,15 @@ struct DrainCommand: AsyncParsableCommand {
             try await client.drainReturningCacheTime(.host(host), reason: reason)
         }
         // A Eureka instance has a host name in its endpoint, but is on the host of its IP address.
-        let affected = try await api.instances().filter { $0.isOn(host: host) && $0.health?.drain != nil }
+        // The drain is in effect even if the node cannot list its instances.
+        let all: [ServiceInstance]? = try? await api.instances()
+        let affected: [ServiceInstance] = (all ?? []).filter { $0.isOn(host: host) && $0.health?.drain != nil }
         var caches = CacheNotice()
         caches.add(time, of: affected)
         DrainReport.print("drained", host: host, instances: affected, client.format)
-        guard affected.isEmpty, caches.seconds == 0 else { return await caches.report("host \(host)", waits: wait) }
+        guard all != nil, affected.isEmpty, caches.seconds == 0 else {
+            return await caches.report("host \(host)", waits: wait)
+        }
         let notice = UserError(
             what: "host \(host)", why: "has no instances in this namespace",
             remedy: "the drain applies to those that are registered later")

@@ -65,7 +65,7 @@ struct UndrainCommand: AsyncParsableCommand {
     private func undrain(host: String, _ api: APIClient) async throws(UserError) {
         let drains = try await api.drains()
         guard try await api.undrain(.host(host)) else { throw Self.notDrained("host \(host)") }
-        let affected = try await api.instances().filter { $0.isOn(host: host) }
+        let affected: [ServiceInstance] = ((try? await api.instances()) ?? []).filter { $0.isOn(host: host) }
         DrainReport.print("undrained", host: host, instances: affected, client.format)
         let drained = Set(drains.map(\.target))
         for instance in affected where drained.contains(.instance(instance.id)) {

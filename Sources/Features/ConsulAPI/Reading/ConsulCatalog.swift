@@ -156,6 +156,13 @@ struct ConsulCatalog: Sendable {
     /// Responds with all service names, each with the union of its instances' tags.
     func services(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         try registry.checkSources(of: nil, in: request.namespace)
+        let response: HTTPResponse = try serviceList(request)
+        // The list always has the service of the servers themselves.
+        return response.listing(
+            isEmpty: response.isEmptyList || registry.instanceCount(namespace: request.namespace) == 0)
+    }
+
+    private func serviceList(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         guard request.nodeMeta.isEmpty, !request.hasFilter else {
             let entries: [Entry] = registry.instances(namespace: request.namespace)
             let all = instances(entries, servers: agent.members.servers, request.namespace)

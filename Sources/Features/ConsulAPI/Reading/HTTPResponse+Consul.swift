@@ -83,7 +83,10 @@ extension HTTPResponse {
     static func consul(text: [UInt8], _ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let bytes = request.has("pretty") ? try PrettyJSON.indented(text) : text
         return HTTPResponse(status: .ok, headers: [.contentType: "application/json"], body: .bytes(bytes))
+            .listing(isEmpty: text.count <= 4 && emptyDocuments.contains(text))
     }
+
+    private static let emptyDocuments: [[UInt8]] = ["[]", "{}", "null"].map { Array($0.utf8) }
 
     static func boolean(_ flag: Bool) -> HTTPResponse {
         HTTPResponse(

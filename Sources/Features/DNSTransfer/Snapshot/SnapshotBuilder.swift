@@ -47,7 +47,7 @@ struct SnapshotBuilder {
     mutating func refresh(maxRRsetSize: Int) -> ZoneSnapshotter.Update? {
         // Read these before the changes, which then include everything that has been loaded.
         guard original.isFilled, original.isRegistryCurrent(now: clock.monotonicMilliseconds()) else { return nil }
-        guard registry.completeness.gap == nil else { return nil }
+        guard registry.completeness.gap == nil, !registry.completeness.has(.unconfirmed) else { return nil }
         // A node that has lost its external store must not overtake the serials of the others with outdated records.
         guard registry.deadlines.maxAnswerSeconds == .max else { return nil }
         let awaitsSource = original.awaitsSource

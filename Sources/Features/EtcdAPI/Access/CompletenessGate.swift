@@ -8,7 +8,8 @@ import RegistryStore
 /// Rejects the etcd calls that a node cannot respond to correctly because it lacks data.
 ///
 /// While the node is loading, only calls about the node itself work: status, members, authentication and health. After
-/// it has refused entries, calls for a key or a lease that it has work too.
+/// it has refused entries, calls for a key or a lease that it has work too. Before it has synced with a peer, only
+/// reads that find nothing fail.
 struct CompletenessGate: Sendable {
     private let completeness: Completeness
     /// Whether an external cluster serves v3, with all of its data.
@@ -35,12 +36,17 @@ struct CompletenessGate: Sendable {
         if let gap = completeness.gap(blockingList: false, isDelete: method == .delete) {
             return .now(Self.v2Response(gap))
         }
-        guard let gap = completeness.missingEntries else { return respond() }
         let isRead = method == .get || method == .head
+        let missing: Completeness.Gap? = completeness.missingEntries
+        guard let gap = missing ?? (isRead ? completeness.missingConfirmation : nil) else { return respond() }
         return respond().map { response in
             // JSON escapes the quotes in keys and values, so this matches only the field.
-            let isList = isRead && response.body.firstRange(of: Array(#""dir":true"#.utf8)) != nil
-            guard response.status == 404 || response.events != nil || isList else { return response }
+            func has(_ field: String) -> Bool { response.body.firstRange(of: Array(field.utf8)) != nil }
+            let isList: Bool = isRead && has(#""dir":true"#)
+            let isWithheld: Bool =
+                missing != nil
+                ? response.events != nil || isList : isList && has(#""action":"get""#) && !has(#""nodes":"#)
+            guard response.status == 404 || isWithheld else { return response }
             response.events?.cancel()
             return Self.v2Response(gap)
         }
@@ -127,9 +133,14 @@ struct CompletenessGate: Sendable {
         _ path: String, _ request: ByteBuffer, _ begin: () throws(GRPCStatus) -> GRPCResponse
     ) throws(GRPCStatus) -> GRPCResponse {
         if let status = refusal(of: path) { throw status }
-        guard let gap = completeness.missingEntries, !isProxy else { return try begin() }
+        let missing: Completeness.Gap? = completeness.missingEntries
+        guard let gap = missing ?? (path == Self.range ? completeness.missingConfirmation : nil), !isProxy else {
+            return try begin()
+        }
         let refusal = Self.status(gap)
-        if path == Self.range, !(try Messages.read(request) as EtcdRangeRequest).rangeEnd.isEmpty { throw refusal }
+        if missing != nil, path == Self.range, !(try Messages.read(request) as EtcdRangeRequest).rangeEnd.isEmpty {
+            throw refusal
+        }
         let result = Result(catching: begin)
         return .later { () throws(GRPCStatus) in
             let response: ByteBuffer

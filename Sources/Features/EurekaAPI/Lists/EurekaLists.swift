@@ -58,7 +58,7 @@ struct EurekaLists: Sendable {
                     document(.applications(revision: revision), entries, request), compressed: key.isCompressed,
                     reusing: previous, clock: clock)
             }
-            return (list.response, list.pieces, entries.count)
+            return (list.response.listing(isEmpty: entries.isEmpty), list.pieces, entries.count)
         }
     }
 
@@ -81,7 +81,7 @@ struct EurekaLists: Sendable {
             if !intruders.isEmpty { found.removeAll { intruders.contains($0.key) } }
             if found.isEmpty { try registry.checkSources(of: vip, in: request.namespace) }
             sources.addLeases(of: found)
-            return try await respond(.applications(revision: revision), found, request)
+            return try await respond(.applications(revision: revision), found, request).listing(isEmpty: found.isEmpty)
         }
     }
 

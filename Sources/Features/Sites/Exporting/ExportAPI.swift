@@ -29,8 +29,9 @@ final class ExportAPI: ServerPart, Service {
     private let makeDetails: @Sendable () -> (any ExportDetails)?
     /// Returns why other nodes of this site may have newer data.
     private let isolationReason: @Sendable () -> String?
-    /// The last monotonic time at which this node was not isolated, or else the start.
-    private let inSyncAt: Atomic<Int64>
+    /// The last monotonic time at which this node was not isolated. Nil if it has been isolated since it started, and
+    /// so for an unknown time.
+    private let inSyncAt = Mutex<Int64?>(nil)
     /// Separate from those of the event streams, so that local clients cannot lock other sites out.
     private let streams = HTTPCounters()
     private let openStreams = Atomic<Int>(0)
@@ -49,7 +50,6 @@ final class ExportAPI: ServerPart, Service {
         self.registry = registry
         self.view = view
         self.logger = logger
-        inSyncAt = Atomic(view.clock.monotonicMilliseconds())
         warnings = WarningLimiter(now: view.clock.monotonicMilliseconds)
     }
 
@@ -77,7 +77,7 @@ final class ExportAPI: ServerPart, Service {
             throw APIError(.forbidden, Self.failure, detail: "use a token from 'regdns token --site-peer'")
         }
         guard let site else { throw APIError(.conflict, Self.failure, detail: "this node runs without --site") }
-        let isolation: Int64 = view.clock.monotonicMilliseconds() - inSyncAt.load(ordering: .relaxed)
+        let isolation: Int64 = inSyncAt.withLock { $0 }.map { view.clock.monotonicMilliseconds() - $0 } ?? .max
         let allowsIsolated: Bool = maxIsolation.map { isolation <= $0 } ?? false
         try checkState(allowsIsolated: allowsIsolated)
         let slot = try StreamSlot(streams, limit: Self.maxStreams)
@@ -149,7 +149,9 @@ final class ExportAPI: ServerPart, Service {
 
     /// A follower replaces its copy with what it receives, so any gap must send it to another node.
     private func checkState(allowsIsolated: Bool) throws(APIError) {
-        if let gap = Completeness.Gap.allCases.first(where: registry.completeness.has) { throw APIError(gap) }
+        let gap: Completeness.Gap? = Completeness.Gap.allCases.first(where: registry.completeness.has)
+        // A sole survivor counts as isolated instead.
+        if let gap, gap != .soleSurvivor { throw APIError(gap) }
         guard view.isFilled, view.isRegistryCurrent(now: view.clock.monotonicMilliseconds()) else {
             throw APIError(.loading)
         }
@@ -176,7 +178,7 @@ final class ExportAPI: ServerPart, Service {
         await cancelWhenGracefulShutdown { [self] in
             while (try? await Task.sleep(for: ExportMessage.commitInterval)) != nil {
                 guard (try? checkState(allowsIsolated: false)) != nil else { continue }
-                inSyncAt.store(view.clock.monotonicMilliseconds(), ordering: .relaxed)
+                inSyncAt.withLock { $0 = view.clock.monotonicMilliseconds() }
             }
         }
     }

@@ -14,6 +14,8 @@ package struct HTTPResponse: Sendable {
     package var status: HTTPStatus
     package var headers: HTTPFields
     package var body: Body
+    /// Whether the response lists nothing, which a node that may lack data must not claim.
+    package private(set) var isEmptyList: Bool = false
 
     package init(status: HTTPStatus, headers: HTTPFields = HTTPFields(), body: Body = .bytes([])) {
         self.status = status
@@ -32,8 +34,15 @@ package struct HTTPResponse: Sendable {
         func quoted(_ tag: Substring) -> Substring { tag.hasPrefix("W/") ? tag.dropFirst(2) : tag }
         let tags: [Substring] = known.split(separator: ",").map { quoted(HeaderText.trimmed($0)) }
         guard tags == ["*"] || tags.contains(quoted(tag[...])) else { return self }
-        var response = HTTPResponse(status: .notModified, headers: headers)
+        var response = HTTPResponse(status: .notModified, headers: headers).listing(isEmpty: isEmptyList)
         response.headers[.contentEncoding] = nil
+        return response
+    }
+
+    /// Returns this response with `isEmptyList` set.
+    package func listing(isEmpty: Bool) -> HTTPResponse {
+        var response: HTTPResponse = self
+        response.isEmptyList = isEmpty
         return response
     }
 

@@ -30,7 +30,8 @@ extension Operation {
     /// or a stream.
     func withholding(_ outcome: Outcome, of call: HTTPCall, in completeness: Completeness) -> Outcome {
         let gap: Completeness.Gap? = completeness.missingEntries
-        guard gap != nil || call.method == .get, needsState else { return outcome }
+        guard gap != nil || call.isRead, needsState else { return outcome }
+        if let gap = completeness.missingConfirmation, isDenial(outcome, of: call) { return .failure(APIError(gap)) }
         if case .snapshot = reads { return outcome }
         switch outcome {
         case .failure(let error):
@@ -51,9 +52,19 @@ extension Operation {
         }
     }
 
+    /// Whether the outcome of a read would make a client drop what it knows.
+    private func isDenial(_ outcome: Outcome, of call: HTTPCall) -> Bool {
+        guard call.isRead, !mayDeny(call) else { return false }
+        if case .snapshot = reads, call.headers[IncompleteHeader.allow] != nil { return false }
+        return switch outcome {
+        case .failure(let error): error.status.isDenial
+        case .success(let response): response.status.isDenial || response.isEmptyList
+        }
+    }
+
     private func returnsList(_ call: HTTPCall) -> Bool {
         switch reads {
-        case .byMethod: call.method == .get || call.method == .head
+        case .byMethod: call.isRead
         case .list, .snapshot: true
         case .oneEntry(let isList): isList(call)
         }
@@ -77,7 +88,7 @@ extension Completeness {
     /// Returns the gap that prevents an API request other than a backup or an export, if there is one.
     package func gap(blockingList isList: Bool, isDelete: Bool) -> Gap? {
         switch gap {
-        case nil, .neverSynced, .unreadSource: nil
+        case nil, .neverSynced, .unreadSource, .unconfirmed, .soleSurvivor: nil
         case .loading: .loading
         case .expiredEntries: isList ? .expiredEntries : nil
         // Deletes make room, which a node may need in order to finish loading.
@@ -100,6 +111,10 @@ extension APIError {
         let message = gap == .loading ? Self.notReady.message : "The registry is incomplete"
         self.init(.serviceUnavailable, message, detail: gap.explanation, retryAfterSeconds: 1)
     }
+}
+
+extension HTTPCall {
+    fileprivate var isRead: Bool { method == .get || method == .head }
 }
 
 extension HTTPStatus {

@@ -89,6 +89,7 @@ package final class Operation: Sendable {
         var cancelsOnDisconnect = false
         var isOperational = false
         var reads = Reads.byMethod
+        var mayDeny: (@Sendable (HTTPCall) -> Bool)?
         var scopedTokens = ScopedTokens.rejected
         var scopedFastPath: ScopedFastPath?
         var registeredService: RejectionLog.ServiceName?
@@ -152,6 +153,12 @@ package final class Operation: Sendable {
 
     /// A copy of this operation that declares what it reads.
     package func reading(_ reads: Reads) -> Operation { with { $0.reads = reads } }
+
+    /// Whether the response to this request may be a 404 or an empty list before the node has synced with a peer.
+    func mayDeny(_ call: HTTPCall) -> Bool { traits.mayDeny?(call) == true }
+    func mayDeny(where condition: @escaping @Sendable (HTTPCall) -> Bool) -> Operation {
+        with { $0.mayDeny = condition }
+    }
 
     /// A copy of this operation that is cancelled when the client disconnects. Use it for slow, read-only operations.
     package var cancelOnDisconnect: Operation {

@@ -1,10 +1,18 @@
-import HTTPServer
+package import HTTPServer
 
 /// Sets the properties of operations that are already in the table, by their names.
 extension RouteTable<Operation> {
     /// Declares what the operations read.
     package mutating func declare(_ names: String..., reading reads: Operation.Reads) {
         updateTargets { names.contains($0.name) ? $0.reading(reads) : $0 }
+    }
+
+    /// Declares the reads that clients make in order to write. They work as usual before the node has synced with a
+    /// peer, as writes do.
+    package mutating func declare(
+        readsBeforeWrites names: String..., where condition: @escaping @Sendable (HTTPCall) -> Bool = { _ in true }
+    ) {
+        updateTargets { names.contains($0.name) ? $0.mayDeny(where: condition) : $0 }
     }
 
     /// Declares that scoped tokens may call the operations.

@@ -25,7 +25,7 @@ package struct LookupInputs {
     var knowsRegistry = true
     /// Whether a source of the default namespace had yet to be loaded when the lookup began.
     var awaitsSource = false
-    /// Whether the registry lacked replicated entries when the lookup began.
+    /// Whether the registry may have lacked replicated entries when the lookup began.
     var lacksEntries = false
 
     package init(

@@ -48,8 +48,8 @@ package struct Resolver {
     /// Whether a name is in a registry domain, as opposed to a zone served only from a file.
     func isInRegistryDomain(_ name: [UInt8]) -> Bool { servedZone(of: name)?.authority.isDomain ?? false }
 
-    /// Whether a missing name may belong to a registry or source that has not been loaded yet, or to an entry that did
-    /// not fit.
+    /// Whether a missing name may belong to a registry or source that has not been loaded yet, or to an entry that only
+    /// other nodes have.
     func mayBeUnknownEntry(_ name: [UInt8], _ lookup: Lookup) -> Bool {
         let lacksEntries: Bool = lookup.inputs.lacksEntries || !lookup.inputs.knowsRegistry
         guard lookup.inputs.awaitsSource || lacksEntries, let zone = servedZone(of: name) else { return false }

@@ -11,6 +11,8 @@ package struct AuthoritySettings: Sendable {
     package var allowsUpdates = false
     /// By apex.
     package var soaOverrides: [[UInt8]: SOAOverride] = [:]
+    /// The limit on the negative TTL of every zone, in seconds.
+    var maxNegativeTTL: UInt32 = .max
 }
 
 extension ServedZone.Authority {

@@ -1,3 +1,4 @@
+import RegistryStore
 import Synchronization
 
 /// While the registry has a gap, the missing names that it may affect get SERVFAIL instead of NXDOMAIN, and existing
@@ -7,21 +8,30 @@ extension DNSView {
     private enum Gap: UInt8 {
         case unreadSource = 1
         case rejectedEntries = 2
+        case unconfirmed = 4
     }
 
-    /// Sets whether a source of the default namespace has yet to be loaded.
-    func setAwaitsSource(_ awaitsSource: Bool) { set(.unreadSource, to: awaitsSource) }
-
-    /// Sets whether the registry lacks replicated entries that did not fit. They may belong to any namespace.
-    func setLacksEntries(_ isLacking: Bool) {
-        guard isLacking != lacksEntries else { return }
-        set(.rejectedEntries, to: isLacking)
-        // Drops the cached negative responses.
-        if isLacking { changeAuthority(rebuilding: true) { _ in } }
+    /// Applies the registry's gaps. Calls must not overlap.
+    func follow(_ completeness: Completeness) {
+        let isUnconfirmed: Bool = completeness.missingConfirmation != nil
+        let hadEntries: Bool = !lacksEntries
+        set(.unreadSource, to: completeness.has(.unreadSource))
+        set(.rejectedEntries, to: completeness.missingEntries != nil)
+        set(.unconfirmed, to: isUnconfirmed)
+        let ttl: UInt32 = isUnconfirmed || completeness.has(.soleSurvivor) ? UnavailableNames.maxNegativeTTL : .max
+        guard hadEntries && lacksEntries || ttl != parts.withLock({ $0.authority.maxNegativeTTL }) else { return }
+        // This also drops the cached negative responses.
+        changeAuthority(rebuilding: true) { $0.maxNegativeTTL = ttl }
     }
 
-    package var awaitsSource: Bool { gaps.load(ordering: .acquiring) & Gap.unreadSource.rawValue != 0 }
-    package var lacksEntries: Bool { gaps.load(ordering: .acquiring) & Gap.rejectedEntries.rawValue != 0 }
+    /// Whether a source of the default namespace has yet to be loaded.
+    package var awaitsSource: Bool { has(.unreadSource) }
+    /// Whether the registry is known to lack entries of any namespace, so that updates are refused too.
+    package var hasRejectedEntries: Bool { has(.rejectedEntries) }
+    /// Whether the registry may lack entries of any namespace.
+    package var lacksEntries: Bool { has(.rejectedEntries) || has(.unconfirmed) }
+
+    private func has(_ gap: Gap) -> Bool { gaps.load(ordering: .acquiring) & gap.rawValue != 0 }
 
     private func set(_ gap: Gap, to isSet: Bool) {
         let (old, new) =

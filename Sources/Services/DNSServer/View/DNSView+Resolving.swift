@@ -54,6 +54,7 @@ extension DNSView {
             lookup.locality.origin = .address(located ?? client)
             lookup.stepBudget = stepBudget
             lookup.flags = flags
+            lookup.maxNegativeTTL = base.zones.authoritySettings.maxNegativeTTL
             if let notes {
                 notes.begin()
                 lookup.notes = notes
@@ -73,7 +74,13 @@ extension DNSView {
                 continue
             }
             if resolver.isUnreliableNegative(resolution, &lookup) { return .failure(.invalidData) }
-            if resolver.mayDenyUnknownEntry(resolution, &lookup) { return .failure(.notReady) }
+            if resolver.mayDenyUnknownEntry(resolution, &lookup) {
+                // An update client finds the zone of a new name with an SOA query, to which no entry has an answer.
+                guard type == .soa, signer == nil, base.zones.authoritySettings.allowsUpdates else {
+                    return .failure(.notReady)
+                }
+                resolution = .answer(.noData(.soa), location: nil)
+            }
             if lookup.awaitsProvider || lookup.awaitsSite, case .answer(let answer, _) = resolution,
                 answer.rcode == .servFail
             {

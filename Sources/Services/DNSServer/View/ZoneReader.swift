@@ -69,16 +69,16 @@ struct ZoneReader {
         return reader
     }
 
-    /// Gives the zones that have an SOA override new templates, which the caller owns. Call this before publishing.
-    func overrideTemplates(of zones: [ServedZone?], with overrides: [[UInt8]: SOAOverride]) -> [NegativeTemplate] {
+    /// Gives the zones whose SOA the settings change new templates, which the caller owns. Call this before publishing.
+    func overrideTemplates(of zones: [ServedZone?], with settings: AuthoritySettings) -> [NegativeTemplate] {
         zones.enumerated().compactMap { number, zone in
-            guard let zone, let override = overrides[zone.authority.apex], let position = position(number) else {
-                return nil
-            }
+            guard let zone, let position = position(number) else { return nil }
+            let override: SOAOverride? = settings.soaOverrides[zone.authority.apex]
+            guard override != nil || zone.authority.negativeTTL > settings.maxNegativeTTL else { return nil }
             let soa = zone.authority.applying(override)
             let template = NegativeTemplate.make(
                 apex: soa.apex, mname: soa.mname, rname: soa.rname, serial: soa.serial, timers: soa.timers,
-                ttl: soa.negativeTTL)
+                ttl: min(soa.negativeTTL, settings.maxNegativeTTL))
             unsafe block.store(template.block.address, at: position + EntryOffset.template)
             return template
         }

@@ -21,7 +21,7 @@ package final class ZoneTable: Sendable {
     package let hasPresignedZones: Bool
     package let authoritySettings: AuthoritySettings
     let reader: ZoneReader
-    /// The negative response templates of the zones that have an SOA override.
+    /// The negative response templates of the zones whose SOA `authoritySettings` changes.
     private let overriddenTemplates: [NegativeTemplate]
     private let stamps: [UInt32]
     private let apexes: FixedNames
@@ -101,7 +101,7 @@ package final class ZoneTable: Sendable {
         // The signature of such a zone's SOA covers its serial.
         for zone in served where zone.isPresigned { authority.soaOverrides[zone.authority.apex] = nil }
         authoritySettings = authority
-        overriddenTemplates = reader.overrideTemplates(of: zones, with: authority.soaOverrides)
+        overriddenTemplates = reader.overrideTemplates(of: zones, with: authority)
     }
 
     // SAFETY: the epochs keep a table alive while any reader can see it.
