@@ -230,9 +230,7 @@ package final class GossipNode: Sendable {
     /// dropped.
     package func post(_ messages: [(bytes: [UInt8], name: NodeName)]) {
         eventLoop.execute { [loop] in
-            for message in messages where !loop.value.isStopped {
-                loop.value.feed(.send(message.bytes, to: message.name))
-            }
+            for message in messages where !loop.value.isStopped { loop.value.post(message.bytes, to: message.name) }
         }
     }
 

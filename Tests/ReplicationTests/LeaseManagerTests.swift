@@ -147,16 +147,50 @@ struct LeaseManagerTests {
     func bound() {
         var settings = LeaseManagerSettings(node: "a")
         settings.maxBatchesInFlight = 1
-        settings.maxBatchSize = 2
         var leaseManager = LeaseManager(settings)
         _ = leaseManager.step(.members(["a", "b"]), now: Self.moment(0))
         for id in 1...3 { _ = leaseManager.step(Self.heartbeat(Int64(id), ownerNode: "b"), now: Self.moment(0)) }
-        #expect(Self.batches(leaseManager.step(.tick, now: Self.moment(0))).map(\.0.renewals.count) == [2, 1])
+        #expect(Self.batches(leaseManager.step(.tick, now: Self.moment(0))).map(\.0.renewals.count) == [3])
         #expect(
             leaseManager.step(Self.heartbeat(4, ownerNode: "b"), now: Self.moment(1)) == [
                 .adopt([LeaseID(4)], syncWith: nil)
             ]
         )
+    }
+
+    @Test("A burst of heartbeats is spread over several ticks, the oldest first")
+    func burst() {
+        var leaseManager = Self.makeManager()
+        for id in 1...Int64(8_000) {
+            _ = leaseManager.step(Self.heartbeat(id, ownerNode: "b", at: -id), now: Self.moment(0))
+        }
+        let ticks = [0, 50, 100, 150].map { Self.batches(leaseManager.step(.tick, now: Self.moment($0))) }
+        #expect(ticks.map(\.count) == [32, 32, 16, 0])
+        #expect(ticks.joined().flatMap(\.0.renewals).map(\.id.rawValue) == (1...8_000).reversed())
+    }
+
+    @Test("Heartbeats, refusals and handovers fit in a packet", arguments: [Int64(1_000), 1 << 40])
+    func frameSizes(milliseconds: Int64) {
+        var leaseManager = Self.makeManager()
+        let ids: ClosedRange<Int64> = 1...1_000
+        for id in ids {
+            _ = leaseManager.step(Self.heartbeat(id, ownerNode: "b", at: -milliseconds), now: Self.moment(0))
+        }
+        let refused = ids.prefix(150).map { RenewFrame.Renewal(id: LeaseID($0), ageMilliseconds: 0) }
+        let leases = ids.map { Self.lease($0, ownerNode: "a", length: milliseconds) }
+        let steps = [
+            leaseManager.step(.tick, now: Self.moment(0)), leaseManager.step(.tick, now: Self.moment(1_000)),
+            leaseManager.step(.renewed(batch: .max, from: "b", refused: refused), now: Self.moment(1_000)),
+            leaseManager.step(.leaving, now: Self.moment(1_000), leases),
+        ]
+        let sender = FrameExtension(type: 1, bytes: Array(repeating: 0x61, count: RegistryLimits().maxNodeNameBytes))
+        for effects in steps {
+            let sizes: [Int] = effects.compactMap {
+                guard case .send(let frame, _) = $0 else { return nil }
+                return Frame(frame.body, extensions: [sender]).encoded().count
+            }
+            #expect(sizes.max() ?? .max <= ReplicatorSettings(node: "a", expectsPeers: false).maxPayloadBytes)
+        }
     }
 
     // MARK: Successors

@@ -1,7 +1,7 @@
 import RegistryStore
 
-/// Forwards heartbeats to the lease owners. They are collected briefly, sent in batches, retried until acknowledged and
-/// finally abandoned.
+/// Forwards heartbeats to the lease owners. They are collected briefly, sent in batches of one packet each, retried
+/// until acknowledged and finally abandoned.
 struct HeartbeatOutbox: Sendable {
     /// The unsent heartbeats for each node, with their arrival times. Sorted by target name, bytewise.
     private var waiting: [(target: String, heartbeats: [LeaseID: Int64])] = []
@@ -62,19 +62,26 @@ struct HeartbeatOutbox: Sendable {
         var result = TickResult()
         retryBatches(now, settings, &result)
         guard now.monotonic >= nextSend else { return result }
-        nextSend = now.monotonic &+ settings.batchInterval
-        for (target, heartbeats) in waiting {
-            let sorted = heartbeats.sorted { $0.key < $1.key }.map { (id: $0.key, at: $0.value) }
-            for start in stride(from: 0, to: sorted.count, by: settings.maxBatchSize) {
-                let part = Array(sorted[start..<min(start + settings.maxBatchSize, sorted.count)])
+        for (index, (target, heartbeats)) in waiting.enumerated() {
+            let oldestFirst = heartbeats.sorted { ($0.value, $0.key) < ($1.value, $1.key) }.map {
+                (id: $0.key, at: $0.value)
+            }
+            // The ages grow while a batch is retried.
+            let parts = LeaseList.split(oldestFirst, limit: settings.maxBatchesPerTick) {
+                now.monotonic &- $0.at &+ settings.adoptAfter
+            }
+            for part in parts {
                 let batch = Batch(number: nextBatch, target: target, heartbeats: part, sentAt: now.monotonic)
                 nextBatch += 1
                 inFlight.append(batch)
                 result.batches += 1
                 result.frames.append(Self.send(batch, now))
             }
+            let rest = oldestFirst.dropFirst(parts.reduce(0) { $0 + $1.count })
+            waiting[index].heartbeats = Dictionary(uniqueKeysWithValues: rest.map { ($0.id, $0.at) })
         }
-        waiting = []
+        waiting.removeAll { $0.heartbeats.isEmpty }
+        if waiting.isEmpty { nextSend = now.monotonic &+ settings.batchInterval }
         return result
     }
 

@@ -89,9 +89,6 @@ extension LeaseManager {
 
     // MARK: Leaving
 
-    /// The maximum number of leases per handover frame.
-    private static let maxLeasesPerHandover = 100
-
     /// Sends the remaining time of this node's leases to its successor.
     mutating func leave(_ leases: [LeaseInfo]) -> [LeaseEffect] {
         hasLeft = true
@@ -102,8 +99,7 @@ extension LeaseManager {
         let running = leases.compactMap { lease in
             lease.remainingMilliseconds.map { Handover(id: lease.id, remainingMilliseconds: $0) }
         }
-        for start in stride(from: 0, to: running.count, by: Self.maxLeasesPerHandover) {
-            let part = Array(running[start..<min(start + Self.maxLeasesPerHandover, running.count)])
+        for part in LeaseList.split(running, milliseconds: \.remainingMilliseconds) {
             effects.append(.send(Frame(.handover(part)), to: successor))
         }
         return effects

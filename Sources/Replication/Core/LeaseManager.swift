@@ -188,7 +188,8 @@ package struct LeaseManager: Sendable {
             }
                 ?? false
         }
-        let others = refused.filter { !adoptable.contains($0) }.map(\.id)
+        // The batch of an earlier release can be slightly longer. An omitted lease is refused at its next heartbeat.
+        let others: [LeaseID] = refused.filter { !adoptable.contains($0) }.prefix(LeaseList.maxIDs).map(\.id)
         return adopt(adoptable, syncWith: nil, leaseReader) + [
             .send(Frame(.renewAnswer(RenewResponseFrame(batch: batch, refused: others))), to: sender)
         ]

@@ -7,14 +7,14 @@ package struct LeaseManagerSettings: Sendable {
     package var minGrace: Int64 = 10_000
     /// How often heartbeats are forwarded.
     package var batchInterval: Int64 = 250
-    /// The maximum number of heartbeats per batch.
-    package var maxBatchSize = 1000
+    /// The most new batches per tick and owner. A longer burst would overflow the receiver's socket buffer.
+    package var maxBatchesPerTick: Int = 32
     /// When an unacknowledged batch is retried, measured from its first transmission.
     package var repeats: [Int64] = [250, 500, 1000]
     /// How long to wait for an owner's response before taking over its leases.
     package var adoptAfter: Int64 = 2000
     /// The maximum number of unacknowledged batches.
-    package var maxBatchesInFlight = 256
+    package var maxBatchesInFlight = 2_560
     /// How often a successor scans for leases of absent owners.
     package var scanInterval: Int64 = 5000
     /// The shortest gap between two ticks that counts as a process stall.

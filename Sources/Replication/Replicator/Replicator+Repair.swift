@@ -197,9 +197,7 @@ extension Replicator {
         let session = registry.beginSession()
         let id = UInt64.random(in: 1 ... .max, using: &generator)
         let want = WantFrame(session: id, context: session.rows)
-        guard Frame(.want(want)).encoded().count + settings.node.utf8.count + 8 <= settings.maxPayloadBytes else {
-            return false
-        }
+        guard fitsInPacket(.want(want)) else { return false }
         repair.sessions.append(
             RepairState.PacketSession(id: id, peer: peer, since: now.monotonic, session: session))
         counters.packetSessions += 1
@@ -231,10 +229,7 @@ extension Replicator {
         {
             pages.append(.page(session: want.session, page))
         }
-        let fits = pages.allSatisfy {
-            Frame($0).encoded().count + settings.node.utf8.count + 8 <= settings.maxPayloadBytes
-        }
-        if !source.isFinished || !fits {
+        if !source.isFinished || !pages.allSatisfy(fitsInPacket) {
             var voidPage = SyncPage(number: 0)
             voidPage.opening = .delta
             voidPage.end = .void

@@ -215,8 +215,16 @@ package struct Replicator: Sendable {
     static let senderExtension: UInt64 = 1
 
     mutating func send(_ body: Frame.Body, to name: String) {
+        let bytes: [UInt8] = encoded(body)
+        assert(bytes.count <= settings.maxPayloadBytes, "a frame of \(bytes.count) bytes does not fit in a packet")
+        effects.append(.send(bytes, to: name))
+    }
+
+    func fitsInPacket(_ body: Frame.Body) -> Bool { encoded(body).count <= settings.maxPayloadBytes }
+
+    private func encoded(_ body: Frame.Body) -> [UInt8] {
         let sender = FrameExtension(type: Self.senderExtension, bytes: Array(settings.node.utf8))
-        effects.append(.send(Frame(body, extensions: [sender]).encoded(), to: name))
+        return Frame(body, extensions: [sender]).encoded()
     }
 
     private mutating func receive(_ bytes: [UInt8]) {

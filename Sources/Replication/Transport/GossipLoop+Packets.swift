@@ -1,3 +1,4 @@
+import Logging
 import Memberlist
 import NIOCore
 
@@ -6,6 +7,19 @@ import NIOCore
 extension GossipLoop {
     /// The framing bytes per piggybacked message: a two-byte length and the type byte.
     private static let messageCost = 3
+
+    /// Sends an application message to a member. The sender must keep it small enough for one packet.
+    func post(_ message: [UInt8], to name: NodeName) {
+        let dropped: Int = core.counters.messagesTooLong
+        feed(.send(message, to: name))
+        guard core.counters.messagesTooLong > dropped,
+            let address = core.members.first(where: { $0.name == name })?.address,
+            sizeWarnings.isDue(address, now: clock())
+        else { return }
+        logger.error(
+            "dropped a message of \(message.count) bytes that does not fit in a packet; please report this bug",
+            metadata: ["member": "\(name)"])
+    }
 
     func send(_ packet: OutgoingPacket) {
         guard let datagrams, let socket = datagrams.localAddress,

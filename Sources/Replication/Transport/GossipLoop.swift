@@ -25,6 +25,7 @@ final class GossipLoop {
     /// The addresses of the members that have this node's `ClusterMark`.
     var markedAddresses: Set<GossipAddress> = []
     var markWarnings = PeerWarnings()
+    var sizeWarnings = PeerWarnings()
     private var packetWarnings = PeerWarnings()
     private var conflictWarnings = PeerWarnings()
     private var random: any RandomNumberGenerator & Sendable

@@ -10,8 +10,8 @@ extension ClusterWorld {
         if now - process.tagsReadAt > 3_000_000 { process.strandedSince = nil }
         process.tagsReadAt = now
         let peers = nodes.filter { process.peers.contains($0.name) }
-        let writable = peers.filter { $0.process.map { $0.isReady && !$0.isFenced } == true }.map(\.name)
-        let fenced = peers.filter { $0.process?.isFenced == true }.map(\.name)
+        let writable = peers.filter { $0.process?.capabilities.can(.acceptWrites) == true }.map(\.name)
+        let fenced = peers.filter { $0.process?.capabilities.isFenced == true }.map(\.name)
         node.setClock(now)
         // This has no effects, so it leaves the run's random numbers alone.
         var random = coreRandom

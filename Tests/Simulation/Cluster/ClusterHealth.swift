@@ -3,6 +3,7 @@ import HealthChecks
 import Memberlist
 import RegdnsTestKit
 import RegistryStore
+import Replication
 
 /// The backends, and what the health invariants remember. Times are in microseconds.
 struct ClusterHealth {
@@ -20,6 +21,8 @@ struct ClusterHealth {
     var leftAt: [String: Int64] = [:]
     /// The origin of the latest process of each name.
     var origins: [String: UInt64] = [:]
+    /// What each node last advertised.
+    var capabilities: [String: NodeCapabilities] = [:]
 }
 
 /// Backends, their routes, drains and restores. Each node runs the server's `HealthMonitor` and `NodeMembership`.
@@ -196,12 +199,14 @@ extension ClusterWorld {
                 process.missedAt[name] = now
                 continue
             }
-            list.successors.append(name)
             if member.state == .suspect { list.suspects.insert(name) }
             let peer = numbers[member.address].flatMap { nodes[$0].name == name ? nodes[$0].process : nil }
             if peer?.registry.isNewcomer == true { list.newcomers.insert(name) }
-            if peer?.isFenced != true { list.witnesses.append(name) }
             // A member's tags outlive its process.
+            if let peer { health.capabilities[name] = peer.capabilities }
+            let capabilities = health.capabilities[name] ?? NodeCapabilities()
+            if capabilities.can(.runChecks) { list.successors.append(name) }
+            if capabilities.can(.confirmFailures) { list.witnesses.append(name) }
             list.origins[name] = peer?.origin ?? health.origins[name]
         }
         return list

@@ -126,6 +126,14 @@ final class ClusterProcess {
 
     var isFenced: Bool { if case .fence = replicator.clockVerdict { true } else { false } }
 
+    /// What the process advertises to its peers.
+    var capabilities: NodeCapabilities {
+        var capabilities = NodeCapabilities()
+        capabilities.isReady = isReady
+        capabilities.isFenced = isFenced
+        return capabilities
+    }
+
     /// Returns whether the DNS server would resolve the entry.
     func answers(_ key: [UInt8], now: Int64) -> Bool {
         guard let entry = registry.entry(namespace: .default, key: key) else { return false }

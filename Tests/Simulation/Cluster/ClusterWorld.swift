@@ -403,6 +403,9 @@ package final class ClusterWorld {
                 for bytes in planted.outgoing(bytes, from: node, to: name, self) {
                     give(.send(bytes, to: NodeName(name)), to: node)
                 }
+                if process.member.core.counters.messagesTooLong > 0 {
+                    fail(.bounds, "n\(node.number) dropped its own frame of \(bytes.count) bytes")
+                }
             case .pull(let id, let peer, let isRepair):
                 log("n\(node.number) pulls from \(peer)")
                 beginPull(id, at: node, from: peer, isRepair: isRepair)
