@@ -159,6 +159,16 @@ struct ServerTests {
         #expect(try await there.instances(of: "web").isEmpty)
     }
 
+    @Test("A watch leaves a node that streams events but cannot list the instances")
+    func unconfirmedNode() async throws {
+        let lone = try await RegistryProcess(["--gossip", "127.0.0.1:0", "--cluster-size", "2"])
+        let other = try await RegistryProcess()
+        _ = try await RegdnsClient(other.url).registerOnce(NewInstance("web", at: "10.0.0.1:80"))
+        var changes = try RegdnsClient(lone.url, other.url).changes(of: "web").makeAsyncIterator()
+        guard case .all(let instances) = try await changes.one() else { throw CancellationError() }
+        #expect(instances.count == 1)
+    }
+
     @Test("Thousands of registrations share a few connections and a few heartbeat requests")
     func many() async throws {
         let server = try await RegistryProcess()

@@ -79,6 +79,8 @@ package struct EventFeed: Sendable {
         _ namespace: Namespace, _ service: String?, from start: Int64, isResumed: Bool, send: HTTPResponse.Send
     ) async throws {
         var revision = start
+        // A client lists the instances after this event. If that fails, those up to 0.4.0 reconnect without a pause.
+        if !isResumed, registry.completeness.missingConfirmation != nil { try await Task.sleep(for: .seconds(1)) }
         if !isResumed { try await send(EventEncoder.event("ready", id: revision) { $0.member("revision", revision) }) }
         var lastSent = ContinuousClock.now
         while !Task.isCancelled {

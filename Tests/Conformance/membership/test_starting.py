@@ -85,6 +85,8 @@ class NewNodeTest(NodesTest):
         everything = {"key": encoded("/a/"), "range_end": encoded("/a0")}
         self.assertEqual(node.request("POST", "/v3/kv/range", everything)[0], 503)
         self.assertEqual(node.request("GET", "/v2/keys/")[0], 503)
+        # This is how `etcdctl endpoint health` probes a node.
+        node.call("POST", "/v3/kv/range", {"key": encoded("health")})
         node.call("POST", "/v3/kv/put", {"key": encoded("/a/b"), "value": encoded("1")})
         self.assertEqual(node.call("POST", "/v3/kv/range", everything)["count"], "1")
         self.assertEqual(node.request("GET", "/v2/keys/a")[0], 200)

@@ -56,10 +56,12 @@ package final class EventReader {
         return nil
     }
 
-    /// Drops the current stream, so that the next read starts a new one without resuming.
-    func restart() {
+    /// Drops the current stream and backs off. The next read starts a new one at the next server, without resuming.
+    nonisolated(nonsending) func restart() async {
         body?.finish()
         (body, lastID, events) = (nil, nil, [])
+        client.servers.failOver(from: link)
+        await backOff()
     }
 
     private nonisolated(nonsending) func read() async throws(RegdnsError) {
@@ -125,6 +127,10 @@ package final class EventReader {
         } else if failures == 1 {
             client.report(RegdnsNotice(.waiting, failure: error, server: client.server))
         }
+        await backOff()
+    }
+
+    private nonisolated(nonsending) func backOff() async {
         let use = client.time.now() - connected
         var random = SystemRandomNumberGenerator()
         let pause = pauses.next(afterUse: failures > 1 ? 0 : use.components.seconds * 1_000, random: &random)

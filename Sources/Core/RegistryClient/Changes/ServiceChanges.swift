@@ -71,7 +71,7 @@ public struct ServiceChanges: AsyncSequence, Sendable {
                 }
             } catch {
                 guard error.code == .unreachable else { throw error }
-                reader.restart()
+                await reader.restart()
                 return nil
             }
         }

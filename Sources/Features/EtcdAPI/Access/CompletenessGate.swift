@@ -138,8 +138,11 @@ struct CompletenessGate: Sendable {
             return try begin()
         }
         let refusal = Self.status(gap)
-        if missing != nil, path == Self.range, !(try Messages.read(request) as EtcdRangeRequest).rangeEnd.isEmpty {
-            throw refusal
+        if path == Self.range {
+            let range: EtcdRangeRequest = try Messages.read(request)
+            if missing != nil, !range.rangeEnd.isEmpty { throw refusal }
+            // `etcdctl endpoint health` reads this key, and an unconfirmed node is ready.
+            if missing == nil, range.rangeEnd.isEmpty, range.key.elementsEqual("health".utf8) { return try begin() }
         }
         let result = Result(catching: begin)
         return .later { () throws(GRPCStatus) in
