@@ -14,7 +14,7 @@ quick_regdns_suites+=(APIDescription DropInVariable OutputPage SettingValues Ten
 
 # `make test-more` runs only these files of these suites. `make test-long` runs all of their files.
 health=health/test_api,test_backup,test_cli,test_clones,test_consul,test_etcd_watch,test_moved_agent,test_policies,test_probes
-health+=,test_homes,test_preservation
+health+=,test_homes,test_preservation,test_agent_restart
 authoritative=authoritative/test_dnssec_validation,test_dnssec_presigned,test_dnssec_forwarding,test_tsig,test_updates
 authoritative+=,test_kea,test_transfer_content,test_transfer_protocol,test_incomplete_node,test_transfer_wildcards
 authoritative+=,test_ttls

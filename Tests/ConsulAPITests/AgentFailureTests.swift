@@ -64,6 +64,35 @@ struct AgentFailureTests {
         #expect(peer.entry("n1:plain")?.isAnswered == true && peer.entry("n1:plain")?.health == nil)
     }
 
+    private func announceRestart() async throws {
+        try await register(Self.checked, #"{"Name":"near","Address":"10.2.0.1"}"#, #"{"Name":"plain"}"#)
+        try await agent.api.announceRestart { $0.intersection(["10.2.0.1"]) }
+        try peer.merge(from: agent)
+    }
+
+    @Test("After a shutdown, services on other machines stay healthy for two minutes, and then count as failed")
+    mutating func restart() async throws {
+        try await announceRestart()
+        try await peerSees(.left)
+        #expect(["web", "near", "plain"].map { peer.entry("n1:\($0)")?.isAnswered } == [true, false, false])
+        try await peerSees(.left, after: RestartRecord.holdMilliseconds - 100)
+        #expect(["web", "near", "plain"].map { peer.entry("n1:\($0)")?.isAnswered } == [true, nil, nil])
+        try await peerSees(.left, after: 100)
+        try await peerSees(.left, after: 3_600_000)
+        #expect(peer.entry()?.isAnswered == false)
+        try await heal()
+        #expect(["web", "near", "plain"].map { peer.entry("n1:\($0)")?.isAnswered } == [true, true, true])
+    }
+
+    @Test("An agent that has returned is no longer restarting", arguments: [MemberList.State.failed, .left])
+    mutating func goneAfterRestart(state: MemberList.State) async throws {
+        try await announceRestart()
+        try await agent.api.endRestart()
+        try peer.merge(from: agent)
+        try await peerSees(state)
+        #expect(peer.entry()?.isAnswered == false)
+    }
+
     @Test("The successor clears the mark of an agent that is alive, because an earlier version does not")
     mutating func clearedByPeer() async throws {
         try await register(Self.checked)

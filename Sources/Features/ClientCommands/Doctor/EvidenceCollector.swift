@@ -1,3 +1,4 @@
+import Basics
 import CommandSupport
 import DNSClient
 import DNSWire

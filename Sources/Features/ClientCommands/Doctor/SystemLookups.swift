@@ -1,3 +1,4 @@
+import Basics
 import DNSClient
 import Dispatch
 import NIOCore

@@ -2,7 +2,8 @@ import HTTPServer
 import HealthChecks
 import RegistryStore
 
-/// Acts for other agents that are gone: marks their services as critical, and later removes them.
+/// Acts for other agents that are gone: marks their services as critical, and later removes them. A
+/// `RestartRecord` delays both.
 ///
 /// Only an agent's successor writes, and only amendments and expiries, so that the agent can undo both.
 struct AgentFailures {
@@ -75,9 +76,10 @@ struct AgentFailures {
                 default: break
                 }
             }
+            let restart: RestartRecord? = keys.isEmpty ? nil : RestartRecord(of: name, in: changes.registry)
             do throws(APIError) {
                 for key in keys {
-                    let time = try await handle(key, ofNode: name, node, now: now)
+                    let time = try await handle(key, ofNode: name, node, restart, now: now)
                     if let time { node.dueAt = min(time, node.dueAt ?? time) }
                 }
                 if node.isSuccessor, status != .alive { try await applyNodeChecks(to: changed[name] ?? [], of: name) }
@@ -93,9 +95,9 @@ struct AgentFailures {
     }
 
     /// Marks, unmarks or removes one record. Returns when it must be examined again.
-    private func handle(_ key: RecordKey, ofNode name: String, _ node: Handled, now: Int64) async throws(APIError)
-        -> Int64?
-    {
+    private func handle(
+        _ key: RecordKey, ofNode name: String, _ node: Handled, _ restart: RestartRecord?, now: Int64
+    ) async throws(APIError) -> Int64? {
         guard let entry = key.entry(in: changes.registry), key.isNode || entry.storedValue == nil else { return nil }
         let isOfAgent = key.isNode ? NodeRecord(entry)?.isOfAgent == true : ServiceRecord.isOfAgent(entry)
         let failedSince = ServiceRecord.agentFailedSince(entry.health)
@@ -116,13 +118,19 @@ struct AgentFailures {
         case .failed, .left: break
         }
         guard node.isSuccessor, isOfAgent || !key.isNode else { return nil }
+        let restart: RestartRecord? = restart?.covers(entry) == true ? restart : nil
         if failedSince == nil, !key.isNode {
+            // The agent's clock may be ahead.
+            let holdEnd: Int64 = min(
+                restart?.holdsUntil ?? now, (node.goneSince ?? now) + RestartRecord.holdMilliseconds)
+            if now < holdEnd { return holdEnd }
             if node.mayBeReturning { return now + Self.returnMilliseconds }
             try await mark(key, failedSince: now)
         }
         // Agents of earlier versions, and those of an external store, cannot restore their services after a restart.
         let canRestore = isOfAgent && !changes.registry.isMirror
-        let retention = node.status == .left && canRestore ? Self.leaveMilliseconds : Self.reapMilliseconds
+        let hasLeft: Bool = node.status == .left && restart == nil
+        let retention: Int64 = hasLeft && canRestore ? Self.leaveMilliseconds : Self.reapMilliseconds
         let since = min((key.isNode ? node.goneSince : failedSince) ?? now, now)
         guard since <= now - retention else { return since + retention }
         try await changes.applyWithRetry {

@@ -131,6 +131,8 @@ final class AgentInventory: Sendable {
 
     var hasLocalRecords: Bool { state.withLock { !$0.local.isEmpty } }
 
+    var localRecords: [RecordKey] { state.withLock { Array($0.local.keys) } }
+
     func takeChangedLocal() -> Set<RecordKey> {
         state.withLock { state in
             defer { state.changedLocal = [] }

@@ -59,6 +59,7 @@ extension ConsulAPI {
     func superviseOnce(_ failures: inout AgentFailures) async -> APIError? {
         var failure = checks.retryFailedWrites()
         do throws(APIError) { try await recovery.step() } catch { failure = error }
+        do throws(APIError) { try await endRestart() } catch { failure = error }
         do throws(APIError) { try await recovery.adoptions.reviewAll() } catch { failure = error }
         do throws(APIError) { try await recovery.moveServices() } catch { failure = error }
         do throws(APIError) { try await resyncServices() } catch { failure = error }

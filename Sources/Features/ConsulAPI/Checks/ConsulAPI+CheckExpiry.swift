@@ -140,7 +140,9 @@ extension ConsulAPI {
     }
 
     private func handleEnded(_ entry: Entry) async throws(APIError) {
-        guard let heartbeat = CheckHeartbeat(entry) else { return }
+        guard let missing = MissingHeartbeat(ended: entry) else { return }
+        if let renewal = renewal(of: missing) { return try await changes.apply([renewal]) }
+        let heartbeat: CheckHeartbeat = missing.heartbeat
         do throws(APIError) {
             try await changes.edit(
                 check: heartbeat.check, of: heartbeat.holder, in: entry.namespace.with(.registrations), cause: .health

@@ -80,8 +80,11 @@ actor MemberMonitor {
         let status: ConsulMember.Status? =
             if PresenceRecord.exists(for: record.name, in: registry) {
                 .alive
+            } else if membership.state(of: record.name).isGone {
+                // The `serfHealth` of a failed member would make its services critical.
+                RestartRecord(of: record.name, in: registry) == nil ? .failed : .left
             } else {
-                membership.state(of: record.name).isGone ? .failed : history.status(of: record.name)
+                history.status(of: record.name)
             }
         return status.map { ConsulMember(name: record.name, address: record.address, status: $0) }
     }

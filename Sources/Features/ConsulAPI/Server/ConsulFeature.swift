@@ -75,7 +75,7 @@ package struct ConsulFeature: Feature {
         server.http.scopeRules.append(part.api)
         server.backupSections[.consul] = part.api
         server.makeExportDetails = { ConsulExportDetails(part.api.catalog) }
-        server.add(part)
+        server.add(part, .writers)
         server.add(MembersPart(api: part.api, context: server.context))
         server.add(try ServiceFilePart(files, api: part.api, context: server.context), .writers)
     }

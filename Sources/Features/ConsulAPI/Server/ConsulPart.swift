@@ -1,4 +1,5 @@
 package import APISupport
+import Basics
 import HTTPServer
 package import HealthChecks
 import Logging
@@ -23,6 +24,8 @@ package struct ConsulPart: Service, ServerPart {
             self.supportsConditionalWrites = supportsConditionalWrites
         }
     }
+
+    private static let announcementTime: Duration = .seconds(2)
 
     package let api: ConsulAPI
     private let scheduler: any ProbeScheduling
@@ -58,6 +61,24 @@ package struct ConsulPart: Service, ServerPart {
         }
         // The data directory already has the removals that peers sent, so only this process can still undo them.
         await api.recoverBeforeWrite()
+        await announceRestart()
+    }
+
+    package var shutdownTime: Duration { Self.announcementTime }
+
+    private func announceRestart() async {
+        let failure: String? = await withTimeLimit(Self.announcementTime) {
+            do throws(APIError) {
+                try await api.announceRestart(localOnes: MachineAddresses.localOnes)
+                return ""
+            } catch {
+                return error.detail
+            }
+        }
+        guard failure != "" else { return }
+        logger.warning(
+            "failed to announce the restart; this agent's services are critical until it returns",
+            metadata: ["reason": "\(failure ?? "the store did not respond")"])
     }
 
     package func metrics() -> [MetricFamily] {
