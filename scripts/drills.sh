@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # drills.sh [COUNTS [DRILL...]]: runs the named drills (Tests/Conformance/drills), or all of them, $DRILL_JOBS
 # (default 1) at a time. It tests $REGDNS, or a fresh release build. The drill `upgrade` starts from $REGDNS_PREVIOUS,
-# or a build of 3890c1c from the git history. Writes "passed failed skipped" to the file COUNTS, unless that is "-".
+# or a build of d3ba112 from the git history. Writes "passed failed skipped" to the file COUNTS, unless that is "-".
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 counts=${1:--}
@@ -19,7 +19,7 @@ if [ -z "${REGDNS:-}" ]; then
 fi
 runner=("$python" -B "$suite/run_drills.py" --regdns "$REGDNS" --jobs "${DRILL_JOBS:-1}")
 if [[ " ${drills[*]:-upgrade} " == *" upgrade "* ]]; then
-    [ -n "${REGDNS_PREVIOUS:-}" ] || REGDNS_PREVIOUS=$(scripts/old-release.sh 3890c1c)
+    [ -n "${REGDNS_PREVIOUS:-}" ] || REGDNS_PREVIOUS=$(scripts/old-release.sh d3ba112)
     runner+=(--old "$REGDNS_PREVIOUS")
 fi
 

@@ -10,7 +10,7 @@ import time
 import traceback
 
 from drill_client import Client
-from drill_history import CRASH, LEASE_SECONDS, START, STOP, Disruption, History
+from drill_history import CRASH, LEASE_SECONDS, START, STOP, Absence, Disruption, History
 from drill_instances import kinds_for
 from drill_judge import LEASE_GRACE_SECONDS, PROPAGATION_SECONDS
 from drill_machines import MEMBERS, SPARES, ClientMachine, DrillNode
@@ -40,6 +40,8 @@ class Drill:
         self.redirects = {}
         # The nodes that the operator has started and not stopped.
         self.in_service = set()
+        # The nodes that the clients cannot reach.
+        self.firewalled = set()
         self.nodes = [DrillNode(lab, number, options, options.folder) for number in MEMBERS + SPARES]
         self.members = self.nodes[: len(MEMBERS)]
         self.spares = self.nodes[len(MEMBERS) :]
@@ -96,6 +98,8 @@ class Drill:
 
     def stop(self, node):
         self.log(f"stop n{node.number}")
+        is_upgraded = all(member.binary == self.options.regdns for member in self.in_service)
+        self.history.absences.append(Absence(node.number, self.now(), is_restart=is_upgraded))
         with self.disruption(STOP, node):
             node.stop()
         self.retire(node)
@@ -104,6 +108,7 @@ class Drill:
         with self.replicated(), self.disruption(CRASH, *nodes):
             for node in nodes:
                 self.log(f"kill n{node.number}")
+                self.history.absences.append(Absence(node.number, self.now(), is_restart=False))
                 node.kill()
                 self.retire(node)
 
@@ -152,6 +157,13 @@ class Drill:
             disruption.end = self.now()
 
     @contextlib.contextmanager
+    def alone(self, node):
+        """Allows a node that starts in the body to return errors. The body must end once it can sync."""
+        start = self.now()
+        yield
+        self.history.lone_starts.append((node.number, start, self.now() + PROPAGATION_SECONDS))
+
+    @contextlib.contextmanager
     def outage(self, recovery_seconds):
         """Allows all writes to fail during the body, and for this long afterward."""
         start = self.now()
@@ -178,6 +190,13 @@ class Drill:
     def wait_until_ready(self, *nodes):
         for node in nodes:
             self.wait_until(lambda node=node: node.require_running() or node.is_ready(), f"n{node.number} is ready")
+            if node not in self.firewalled:
+                self.end_absence(node)
+
+    def end_absence(self, node):
+        for absence in self.history.absences:
+            if absence.node == node.number:
+                absence.end = min(absence.end, self.now())
 
     def in_background(self, function, *arguments):
         def run():

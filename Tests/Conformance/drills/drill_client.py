@@ -4,7 +4,7 @@ import itertools
 import math
 import random
 
-from drill_history import DEAD, DELETED, HEARTBEAT, LEASE_SECONDS, MOVED, Registration
+from drill_history import DEAD, DELETED, LEASE_SECONDS, MOVED, Registration
 from drill_instances import is_success
 
 RETRY_SECONDS = 1
@@ -49,6 +49,7 @@ class Client:
         instance = self.kind(name, next(self.drill.values), self.drill.clients)
         self.instances.append(instance)
         self.registration = Registration(instance.service, name, instance.address, instance.liveness, self.drill.now())
+        self.registration.agent = self.home if self.kind.needs_agent else None
         self.drill.history.registrations.append(self.registration)
         while not any(map(is_success, self.try_nodes(instance.register))):
             self.drill.sleep(RETRY_SECONDS)
@@ -57,7 +58,7 @@ class Client:
     def live(self, seconds):
         """Sends heartbeats for at least this long, and until the drill allows changes."""
         end = self.drill.now() + seconds
-        due = self.drill.now() + LEASE_SECONDS / 3 if self.kind.liveness == HEARTBEAT else math.inf
+        due = self.drill.now() + LEASE_SECONDS / 3 if hasattr(self.kind, "renew") else math.inf
         while (now := self.drill.now()) < end or self.drill.holds_changes:
             if now >= due:
                 is_renewed = any(map(is_success, self.try_nodes(self.renew)))
@@ -92,8 +93,8 @@ class Client:
         """Yields each node's status, up to the first success."""
         nodes = self.drill.nodes
         first = self.drill.redirects.get(self.home, self.home) - 1
-        for node in nodes[first:] + nodes[:first]:
-            if node.is_running:
+        for node in [nodes[self.home - 1]] if self.kind.needs_agent else nodes[first:] + nodes[:first]:
+            if node.is_running and node not in self.drill.firewalled:
                 self.registration.nodes.add(node.number)
                 status = request(node)
                 self.log(node, request.__name__, status)

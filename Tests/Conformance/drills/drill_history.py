@@ -30,6 +30,8 @@ class Registration:
     ended: float = math.inf
     # The nodes that the client sent requests to, one of which owns the lease or runs the check.
     nodes: set = field(default_factory=set)
+    # For a Consul agent service, its node.
+    agent: int | None = None
 
 
 @dataclass
@@ -40,6 +42,17 @@ class Disruption:
     # None for the external store.
     node: int | None
     start: float
+    end: float = math.inf
+
+
+@dataclass
+class Absence:
+    """The time from a node's stop or crash until it is ready and has its peers again."""
+
+    node: int
+    start: float
+    # Whether its Consul agent services must stay in DNS. That takes a clean stop, and only upgraded nodes.
+    is_restart: bool
     end: float = math.inf
 
 
@@ -74,3 +87,6 @@ class History:
     write_probes: list = field(default_factory=list)
     # The (start, end) of each period in which no write can succeed, because the store or every node is down.
     outages: list = field(default_factory=list)
+    absences: list = field(default_factory=list)
+    # The (node, start, end) of each period in which a node that has just started can reach none of its peers.
+    lone_starts: list = field(default_factory=list)

@@ -30,6 +30,8 @@ class Permanent:
     liveness = None
     resource_type = lab.Instance
     works_with_redis = True
+    # Whether the instance belongs to the node that it registers at, so that its client can use no other.
+    needs_agent = False
 
     def __init__(self, name, value, machine):
         self.name = name
@@ -173,6 +175,46 @@ class TCPCheck(Permanent):
         self.backend.stop()
 
 
+class AgentHTTPCheck(Permanent):
+    service = "agent-http"
+    liveness = HTTP_PROBE
+    needs_agent = True
+
+    def check(self):
+        timing = {"Interval": PROBE["interval"], "Timeout": PROBE["timeout"], "FailuresBeforeCritical": PROBE_FALL}
+        return {"HTTP": f"http://{self.address}/", **timing}
+
+    @property
+    def agent_id(self):
+        return f"{self.service}-{self.name}"
+
+    def register(self, node):
+        body = {"ID": self.agent_id, "Name": self.service, "Address": self.address, "Port": 80, "Check": self.check()}
+        return node.send(json_request("PUT", "/v1/agent/service/register", body))[0]
+
+    def renew(self, node):
+        """Looks for the service at its agent, as Spring Cloud Consul and Nomad do."""
+        return node.send(Request("GET", f"/v1/agent/service/{self.agent_id}"))[0]
+
+    def delete(self, node):
+        return node.send(Request("PUT", f"/v1/agent/service/deregister/{self.agent_id}"))[0]
+
+    def die(self):
+        self.machine.failing_addresses.add(self.address)
+
+
+class AgentTTLCheck(AgentHTTPCheck):
+    service = "agent-ttl"
+    liveness = HEARTBEAT
+
+    def check(self):
+        return {"TTL": f"{LEASE_SECONDS}s", "Status": "passing"}
+
+    def renew(self, node):
+        return node.send(Request("PUT", f"/v1/agent/check/pass/service:{self.agent_id}"))[0]
+
+
 def kinds_for(store):
     kinds = Permanent, ConsulCatalog, HTTPLease, EurekaLease, EtcdV2Lease, EtcdV3Lease, TTLCheck, HTTPCheck, TCPCheck
+    kinds += AgentHTTPCheck, AgentTTLCheck
     return [kind for kind in kinds if kind.works_with_redis or store != "redis"]

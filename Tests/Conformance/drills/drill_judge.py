@@ -27,6 +27,10 @@ TAKEOVER_SECONDS = 11
 # These times are from "Leases" and "Health checks" in docs/reference/clustering.md.
 LEASE_GRACE_SECONDS = 10
 SHUTDOWN_GRACE_SECONDS = 60
+# From "Failed agents" in docs/reference/consul-api.md.
+AGENT_RESTART_SECONDS = 120
+# Until the client of a returned agent has repeated its registration or heartbeat, and a probe has passed.
+AGENT_RETURN_SECONDS = LEASE_SECONDS / 3 + PROBE_INTERVAL_SECONDS + PROPAGATION_SECONDS
 CONFIRMATION_SECONDS = {"gossip": 2, "etcd": 2, "redis": 6}
 
 
@@ -43,12 +47,14 @@ def wrong_answers(history):
     for registration in history.registrations:
         times = present_by(history, registration), absent_by(history, registration)
         expected[registration.service].append((registration, *times))
-    return [wrong for read in history.reads for wrong in judge_read(read, expected[read.service])]
+    return [wrong for read in history.reads for wrong in judge_read(history, read, expected[read.service])]
 
 
-def judge_read(read, expected):
+def judge_read(history, read, expected):
     if read.addresses is None:
-        if read.is_ready:
+        periods = [(start, end) for node, start, end in history.lone_starts if node == read.node]
+        is_alone = any(start <= read.end and read.start <= end for start, end in periods)
+        if read.is_ready and not is_alone:
             yield WrongAnswer(read, ERROR)
         return
     for registration, present, absent in expected:
@@ -56,11 +62,21 @@ def judge_read(read, expected):
         if registration.address in read.addresses:
             if read.start > absent:
                 yield WrongAnswer(read, registration.fate, subject)
-        elif present < read.start and read.end < registration.ending:
+        elif present < read.start and read.end < registration.ending and not lacks_agent(history, registration, read):
             yield WrongAnswer(read, MISSING, subject)
     known = {registration.address for registration, _, _ in expected if registration.sent <= read.end}
     for address in sorted(read.addresses - known):
         yield WrongAnswer(read, UNKNOWN, address)
+
+
+def lacks_agent(history, registration, read):
+    """Whether a Consul agent service may be missing, because its agent has crashed or has been stopped for too long."""
+    return any(
+        absence.start + AGENT_RESTART_SECONDS * absence.is_restart <= min(read.end, absence.end)
+        and read.start <= absence.end + AGENT_RETURN_SECONDS
+        for absence in history.absences
+        if absence.node == registration.agent
+    )
 
 
 def present_by(history, registration):
@@ -87,6 +103,10 @@ def deadline(history, registration, since, seconds, resume):
     """When a timer of `seconds` that started at `since` must show. A disruption restarts it at `resume(disruption)`."""
     seconds += PROPAGATION_SECONDS
     result = since + seconds
+    for absence in history.absences:
+        # No other node runs an agent's checks.
+        if absence.node == registration.agent and absence.start < result and absence.end > since:
+            result = max(result, min(absence.end, absence.start + AGENT_RESTART_SECONDS) + seconds)
     has_moved = False
     for disruption in sorted(history.disruptions, key=lambda it: it.start):
         is_concurrent = disruption.start < result and taken_over(disruption) >= registration.sent

@@ -12,6 +12,7 @@ from drill_history import (
     STOP,
     STORE_OUTAGE,
     TCP_PROBE,
+    Absence,
     Disruption,
     History,
     Read,
@@ -41,6 +42,27 @@ class JudgeTest(unittest.TestCase):
                 self.assertEqual(reasons(limit + 0.1, set(), liveness), [MISSING])
                 self.assertEqual(reasons(limit + 0.1, {ADDRESS}, liveness), [])
                 self.assertEqual(reasons(102, set(), liveness, disruptions=[OWNER_CRASH, OUTAGE]), [MISSING])
+
+    def test_agent_service_may_be_missing_only_while_its_agent_has_failed(self):
+        registration = Registration("web", "web-1", ADDRESS, None, 9, 10, agent=1)
+        for absence, time, expected in (
+            (Absence(1, 100, True, 150), 140, [MISSING]),
+            (Absence(1, 100, True), 219, [MISSING]),
+            (Absence(1, 100, True), 221, []),
+            (Absence(1, 100, False, 150), 101, []),
+            (Absence(1, 100, False, 150), 158, [MISSING]),
+            (Absence(2, 100, False), 140, [MISSING]),
+        ):
+            read = Read(3, "dns", "web", time, time + 0.2, set())
+            history = History("gossip", [registration], reads=[read], absences=[absence])
+            self.assertEqual([answer.reason for answer in wrong_answers(history)], expected, (absence, time))
+
+    def test_node_that_started_alone_may_fail_but_not_deny(self):
+        registration = Registration("web", "web-1", ADDRESS, None, 9, 10)
+        for addresses, time, expected in ((None, 110, []), (None, 121, [ERROR]), (set(), 110, [MISSING])):
+            read = Read(3, "dns", "web", time, time + 0.2, addresses)
+            history = History("gossip", [registration], reads=[read], lone_starts=[(3, 100, 120)])
+            self.assertEqual([answer.reason for answer in wrong_answers(history)], expected, time)
 
     def test_read_that_overlaps_a_delete(self):
         self.assertEqual(reasons(98.7, set(), fate=DELETED), [MISSING])

@@ -1,10 +1,12 @@
 """The drills. Each is a function that performs one routine operation; README.md describes them."""
 
+import itertools
 import shutil
 
-from api_resources import HTTP_PORT, Request
+from api_resources import HTTP_PORT, Request, json_request
 from chaos_cluster import Etcd, Redis
 from drill_history import CRASH, STALL, START, STORE_OUTAGE
+from drill_judge import PROPAGATION_SECONDS
 from drill_machines import (
     REPLICA,
     SENTINEL,
@@ -36,6 +38,40 @@ def rolling_restart(drill):
         drill.stop(node)
         drill.sleep(3)
         drill.start(node)
+
+
+@scenario
+def firewalled_replacement(drill):
+    *others, node = drill.begin(server_settings)
+    drill.stop(node)
+    node.erase_data()
+    drill.firewalled.add(node)
+    drill.lab.put([pair for other in others for pair in itertools.permutations((node.number, other.number))], block=1)
+    with drill.alone(node):
+        drill.start(node)
+        drill.sleep(15)
+        drill.lab.heal()
+        drill.wait_until(lambda: node.send(Request("GET", "/api/v1/services"))[0] == 200, "n3 has the registry")
+    drill.firewalled.clear()
+    drill.end_absence(node)
+
+
+@scenario
+def spread_heartbeats(drill):
+    nodes = drill.begin(server_settings)
+    ids = [f"fleet-{number}" for number in range(1000)]
+    for number, name in enumerate(ids):
+        endpoint = {"type": "tcp", "value": f"10.79.{number // 250}.{number % 250}:80"}
+        body = {"service_name": f"fleet{number % 50}", "instance_id": name, "endpoint": endpoint, "ttl": 30}
+        drill.expect(nodes[0].send(json_request("POST", "/api/v1/instances", body))[0] == 201, f"{name} was refused")
+    drill.sleep(PROPAGATION_SECONDS)
+    for node in nodes[1:] * 6:
+        body = node.send(json_request("POST", "/api/v1/heartbeats", {"ids": ids}))[1]
+        drill.expect(b'"renewed":1000' in body, f"n{node.number} responded with {body[:100]}")
+        drill.sleep(3)
+    for node in nodes:
+        metrics = node.send(Request("GET", "/metrics"))[1]
+        drill.expect(b"\nregdns_replication_leases_adopted_total 0\n" in metrics, f"n{node.number} took leases over")
 
 
 @scenario
@@ -174,10 +210,11 @@ def power_loss(drill):
         # A machine without power does not refuse connections.
         drill.lab.put([(first.number, node.number) for node in others], block=1)
         drill.sleep(5)
-    start_in_time(drill, first)
-    drill.sleep(8)
-    drill.lab.heal()
-    drill.start(*others)
+    with drill.alone(first):
+        start_in_time(drill, first)
+        drill.sleep(8)
+        drill.lab.heal()
+        drill.start(*others)
 
 
 @scenario

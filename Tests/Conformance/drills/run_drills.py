@@ -64,7 +64,8 @@ def report(drill, folder):
     print("".join(f"     {line}\n" for line in drill.steps + drill.failures), end="")
 
     origin = f"Time 0 is Unix time {time.time() - drill.now():.3f}"
-    events = [origin, *history.disruptions, *history.registrations, *history.write_probes, *history.reads]
+    events = [origin, *history.disruptions, *history.absences, *history.registrations]
+    events += [*history.write_probes, *history.reads]
     for name, lines in {"history": events, "requests": drill.requests, "wrong": map(describe, wrong)}.items():
         (folder / f"{name}.txt").write_text("".join(f"{line}\n" for line in lines))
     answered = sum(read.addresses is not None for read in history.reads)
