@@ -39,7 +39,8 @@ let protocols: [Target] = [
     module("Protocols/HTTPClient", ["Basics", "TLS", "NIOCore", "NIOHTTP1", "NIOPosix"]),
     module(
         "Protocols/HTTPServer",
-        ["Basics", "CZlib", "JSON", "Logging", "NIOCore", "NIOHTTP1", "NIOPosix", "ServiceLifecycle"]),
+        ["Basics", "CZlib", "JSON", "Listening", "Logging", "NIOCore", "NIOHTTP1", "NIOPosix", "ServiceLifecycle"]),
+    module("Protocols/Listening", ["NIOCore", "NIOPosix"]),
     module("Protocols/Memberlist", ["Basics", "Cryptography", "DNSWire", "Metrics"]),
     module("Protocols/RESP", ["Basics", "DequeModule", "NIOCore", "NIOPosix"]),
     module("Protocols/TLS", ["COpenSSL", "NIOCore"]),
@@ -54,8 +55,8 @@ let core: [Target] = [
     module(
         "Core/ServerRuntime",
         [
-            "Basics", "CDatagram", "JSON", "Metrics", "Settings", "Logging", "NIOCore", "NIOPosix", "ServiceLifecycle",
-            "SystemPackage", "UnixSignals",
+            "Basics", "CDatagram", "JSON", "Listening", "Metrics", "Settings", "Logging", "NIOCore", "NIOPosix",
+            "ServiceLifecycle", "SystemPackage", "UnixSignals",
         ]),
     module("Core/Settings", ["Basics", "DNSClient", "DNSWire", "Files", "TLS", "YAML", "Logging", "NIOCore"]),
     .target(
@@ -72,8 +73,8 @@ let services: [Target] = [
     module(
         "Replication",
         [
-            "Basics", "Cryptography", "DNSClient", "DNSWire", "Files", "Memberlist", "Metrics", "RegistryStore",
-            "DequeModule", "Logging", "NIOCore", "NIOPosix",
+            "Basics", "Cryptography", "DNSClient", "DNSWire", "Files", "Listening", "Memberlist", "Metrics",
+            "RegistryStore", "DequeModule", "Logging", "NIOCore", "NIOPosix",
         ]),
     module(
         "Services/APISupport",
@@ -90,8 +91,8 @@ let services: [Target] = [
     module(
         "Services/DNSServer",
         [
-            "Basics", "CDatagram", "CXDP", "DNSClient", "DNSWire", "Metrics", "RegistryStore", "ServerRuntime",
-            "Settings", "DequeModule", "Logging", "NIOCore", "NIOPosix", "ServiceLifecycle",
+            "Basics", "CDatagram", "CXDP", "DNSClient", "DNSWire", "Listening", "Metrics", "RegistryStore",
+            "ServerRuntime", "Settings", "DequeModule", "Logging", "NIOCore", "NIOPosix", "ServiceLifecycle",
         ]),
     module(
         "Services/HealthChecks",
@@ -211,8 +212,9 @@ let features: [Target] = [
     module(
         "Features/DNSTransfer",
         [
-            "Basics", "CZlib", "DNSClient", "DNSServer", "DNSWire", "FeatureAPI", "Files", "Metrics", "RegistryService",
-            "RegistryStore", "ServerRuntime", "Settings", "TSIG", "Logging", "NIOCore", "NIOPosix", "ServiceLifecycle",
+            "Basics", "CZlib", "DNSClient", "DNSServer", "DNSWire", "FeatureAPI", "Files", "Listening", "Metrics",
+            "RegistryService", "RegistryStore", "ServerRuntime", "Settings", "TSIG", "Logging", "NIOCore", "NIOPosix",
+            "ServiceLifecycle",
         ]),
     module(
         "Features/DNSUpdate",
@@ -241,7 +243,7 @@ let features: [Target] = [
     module(
         "Features/EncryptedDNS",
         [
-            "APISupport", "Basics", "DNSServer", "DNSWire", "FeatureAPI", "GRPC", "HTTPServer", "Metrics",
+            "APISupport", "Basics", "DNSServer", "DNSWire", "FeatureAPI", "GRPC", "HTTPServer", "Listening", "Metrics",
             "RegistryStore", "ServerRuntime", "Settings", "TLS", "Logging", "NIOCore", "NIOPosix", "ServiceLifecycle",
         ]),
     module(

@@ -97,7 +97,6 @@ struct OperatorMessageTests {
             ("address already in use", "stop the process"), ("bind: Address already in use", "stop the process"),
             ("bind: Cannot assign requested address", "an address of this machine"),
             ("this machine has no such address", "an address of this machine"),
-            ("no interface on this host has that address", "an address of this machine"),
         ])
     func listeners(why: String, remedy: String) {
         let line = UserError.listener("--dns", "127.0.0.1:53", why).description

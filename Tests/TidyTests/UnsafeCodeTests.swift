@@ -44,6 +44,7 @@ struct UnsafeCodeTests {
         "JSONWriter+Strings.swift",
         "KeyHandle.swift",
         "LeaseDeadlines.swift",
+        "ListenSocket.swift",
         "LocalAnswer.swift",
         "NameFamily.swift",
         "NameHash.swift",

@@ -12,6 +12,8 @@ package struct ServerContext: Sendable {
     package let connectionLimiter: ConnectionLimiter
     /// The sockets inherited from the service manager, which replace the configured listen addresses.
     package let sockets: InheritedSockets
+    /// The listen addresses that the machine does not currently have.
+    package let missingAddresses: MissingAddresses
     /// The sizes of the registry, the caches and the buffers.
     package let memory: MemoryPlan
     /// The budget for the connections and waiting requests of all HTTP listeners. Nil without a memory limit.
@@ -19,13 +21,14 @@ package struct ServerContext: Sendable {
 
     package init(
         node: String, logs: LogFactory, parts: ServerParts, connectionLimiter: ConnectionLimiter,
-        sockets: InheritedSockets, memory: MemoryPlan = .unlimited
+        sockets: InheritedSockets, listeners: [MissingAddresses.Listener], memory: MemoryPlan = .unlimited
     ) {
         self.node = node
         self.logs = logs
         self.parts = parts
         self.connectionLimiter = connectionLimiter
         self.sockets = sockets
+        missingAddresses = MissingAddresses(listeners, logs: logs)
         self.memory = memory
         connectionMemory = memory.limit == nil ? nil : MemoryBudget(limit: memory.bytes(for: .connections))
     }

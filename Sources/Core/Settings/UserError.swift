@@ -66,7 +66,7 @@ extension UserError {
                 "ports below 1024 need the CAP_NET_BIND_SERVICE capability: run 'setcap cap_net_bind_service=+ep "
                     + "\(ProcessEnvironment.binary)', set AmbientCapabilities= in the systemd unit, or choose another "
                     + "port with \(flag)"
-            } else if mentions("cannot assign", "no such address", "no interface") {
+            } else if mentions("cannot assign", "no such address") {
                 "choose an address of this machine with \(flag)"
             } else if mentions("invalid argument"), address.hasPrefix("[fe80:"), !address.contains("%") {
                 "a link-local address needs its interface, as in \(flag) '[fe80::1%eth0]:PORT'"

@@ -1,4 +1,5 @@
 import FoundationEssentials
+import Listening
 package import Logging
 package import Memberlist
 
@@ -100,6 +101,10 @@ package actor GossipJoiner {
     /// Returns the addresses to dial now, and the time of the next step.
     private func discover() async throws(GossipNodeError) -> (targets: [GossipAddress], next: Milliseconds) {
         let now = clock()
+        // A peer that this node reached from another address could not reach it back, and would declare it failed.
+        if startedAt == nil, node.bound.socketAddress.map(ListenSocket.isMissing) == true {
+            return ([], now + Self.retryInterval)
+        }
         var found: [GossipAddress] = startedAt == nil ? readCandidates() : []
         let start: Milliseconds = startedAt ?? now
         startedAt = start

@@ -1,4 +1,4 @@
-import FoundationEssentials
+import Listening
 import Memberlist
 import NIOCore
 import NIOPosix
@@ -33,7 +33,7 @@ struct SocketPair {
             do {
                 datagrams = try await bindDatagrams(wanted, open.datagrams, on: eventLoop, unsentBytes: unsentBytes)
             } catch {
-                throw .cannotBind(wanted, reason: Self.reason(error))
+                throw .cannotBind(wanted, reason: ListenSocket.reason(of: error))
             }
             let port = datagrams.localAddress?.port.flatMap(UInt16.init(exactly:)) ?? wanted.port
             let address = wanted.with(port: port)
@@ -43,7 +43,7 @@ struct SocketPair {
             } catch {
                 datagrams.close(promise: nil)
                 guard wanted.port == 0, attempt < attempts else {
-                    throw .cannotBind(address, reason: Self.reason(error))
+                    throw .cannotBind(address, reason: ListenSocket.reason(of: error))
                 }
             }
         }
@@ -65,7 +65,7 @@ struct SocketPair {
             .channelOption(.socketOption(.so_rcvbuf), value: receiveBuffer)
             .channelOption(.recvAllocator, value: FixedSizeRecvByteBufferAllocator(capacity: datagramBytes))
             .channelOption(.socketOption(.so_sndbuf), value: .init(clamping: unsentBytes))
-        return try await (open.map { bootstrap.withBoundSocket($0) } ?? bootstrap.bind(to: target)).get()
+        return try await (open.map { bootstrap.withBoundSocket($0) } ?? ListenSocket.bind(bootstrap, to: target)).get()
     }
 
     private static func bindListener(
@@ -80,16 +80,6 @@ struct SocketPair {
             .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
             .childChannelOption(.allowRemoteHalfClosure, value: true)
             .childChannelInitializer { channel in channel.eventLoop.makeCompletedFuture { try accept(channel) } }
-        return try await (open.map { bootstrap.withBoundSocket($0) } ?? bootstrap.bind(to: target)).get()
-    }
-
-    private static func reason(_ error: any Error) -> String {
-        guard let error = error as? IOError else { return "\(error)" }
-        return switch POSIXErrorCode(rawValue: error.errnoCode) {
-        case .EADDRINUSE: "address already in use"
-        case .EADDRNOTAVAIL: "no interface on this host has that address"
-        case .EACCES: "permission denied"
-        default: "\(error)"
-        }
+        return try await (open.map { bootstrap.withBoundSocket($0) } ?? ListenSocket.bind(bootstrap, to: target)).get()
     }
 }

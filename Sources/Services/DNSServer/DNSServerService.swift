@@ -1,6 +1,7 @@
 import CDatagram
 import DNSClient
 package import DNSWire
+import Listening
 package import Logging
 package import NIOCore
 import NIOPosix
@@ -15,7 +16,6 @@ package final class DNSServerService: Service {
     package let view: DNSView
     package let totals = EngineTotals()
     package let protection: ResponseProtection
-    let missingAddresses: MissingAddresses
     private let configuration: DNSServerConfiguration
     package let registry: Registry
     package let clock: RegistryClock
@@ -48,7 +48,6 @@ package final class DNSServerService: Service {
         self.forwarder = forwarder
         self.stubs = stubs
         self.logger = logger
-        missingAddresses = MissingAddresses(logger: logger)
         handlers = HandlerTable(configuration.handlers)
         protection = ResponseProtection(
             configuration.protection,
@@ -86,8 +85,7 @@ package final class DNSServerService: Service {
     /// Adds a handler, which takes precedence over the existing ones. Call this before or after `bind`.
     package func add(_ handler: any MessageHandler) { handlers.add(handler) }
 
-    /// Binds UDP and TCP on every address and returns the addresses with their actual ports. At least one of
-    /// them must exist already.
+    /// Binds UDP and TCP on every address and returns the addresses with their actual ports.
     package func bind() async throws -> [SocketAddress] {
         let slowQueries = SlowQueryQueue(engine: try makeEngine(stepBudget: nil), totals: totals, clock: clock)
         let signingQueries = SlowQueryQueue(
@@ -99,24 +97,20 @@ package final class DNSServerService: Service {
         let group = MultiThreadedEventLoopGroup.singleton
         let tcp = try await TCPServer(
             group: group, deferred: deferred, totals: totals, clock: clock,
-            limits: configuration.tcp, missingAddresses: missingAddresses, makeEngine: { try self.makeEngine() })
+            limits: configuration.tcp, makeEngine: { try self.makeEngine() })
         var resources = Resources(
             workers: [], tcp: tcp, channels: [], deferred: deferred, spareEngine: try makeEngine(stepBudget: nil))
         let ordinary = configuration.xdp.isEmpty ? nil : OrdinarySockets()
         var addresses: [SocketAddress] = []
-        missingAddresses.allow(ifAnyExists: configuration.listen)
         for wanted in configuration.listen {
             let open = configuration.open.filter { $0.address == wanted }
-            let isMissing: Bool = missingAddresses.watch(wanted, flag: "--dns", isInherited: !open.isEmpty)
-            let (address, channels) = try await listen(tcp, wanted, open, isMissing: isMissing)
+            let (address, channels) = try await listen(tcp, wanted, open)
             resources.channels += channels
             let shared = open.filter { !$0.isStream }
             for number in 0..<max(1, configuration.threads, shared.count) {
                 let socket = shared.isEmpty ? nil : shared[number % shared.count]
                 resources.workers.append(
-                    try makeWorker(
-                        address, deferred, ordinary, sharing: socket, onlyIPv6: isOnlyIPv6(wanted), isMissing: isMissing
-                    ))
+                    try makeWorker(address, deferred, ordinary, sharing: socket, onlyIPv6: isOnlyIPv6(wanted)))
             }
             addresses.append(address)
         }
@@ -133,9 +127,9 @@ package final class DNSServerService: Service {
     }
 
     /// Sets the addresses of the server's own name, which must not send resolvers to a missing address.
-    private func publishServerAddresses() {
+    func publishServerAddresses() {
         let interfaces = (try? System.interfaceAddresses()) ?? []
-        let listening: [SocketAddress] = configuration.listen.filter { !MissingAddresses.isMissing($0) }
+        let listening: [SocketAddress] = configuration.listen.filter { !ListenSocket.isMissing($0) }
         view.setServerAddresses(listening: listening, interfaces: interfaces)
     }
 
@@ -150,7 +144,7 @@ package final class DNSServerService: Service {
 
     /// Listens on TCP, using inherited sockets if there are any.
     private func listen(
-        _ tcp: TCPServer, _ wanted: SocketAddress, _ open: [OpenSocket], isMissing: Bool
+        _ tcp: TCPServer, _ wanted: SocketAddress, _ open: [OpenSocket]
     ) async throws -> (SocketAddress, [any Channel]) {
         do {
             var channels: [any Channel] = []
@@ -158,19 +152,17 @@ package final class DNSServerService: Service {
             if !channels.isEmpty { return (wanted, channels) }
             // An inherited UDP socket has already fixed the port.
             if !open.isEmpty {
-                return (wanted, [try await tcp.bind(wanted, onlyIPv6: isOnlyIPv6(wanted), isMissing: isMissing)])
+                return (wanted, [try await tcp.bind(wanted, onlyIPv6: isOnlyIPv6(wanted))])
             }
         } catch {
-            throw DNSServerError(flag: "--dns", value: wanted.hostPortText, reason: Self.reason(error))
+            throw DNSServerError(flag: "--dns", value: wanted.hostPortText, reason: ListenSocket.reason(of: error))
         }
-        let (address, channel) = try await bindTCP(tcp, wanted, isMissing: isMissing)
+        let (address, channel) = try await bindTCP(tcp, wanted)
         return (address, [channel])
     }
 
     /// Finds a port that is free for both UDP and TCP, and listens on TCP.
-    private func bindTCP(_ tcp: TCPServer, _ wanted: SocketAddress, isMissing: Bool) async throws -> (
-        SocketAddress, any Channel
-    ) {
+    private func bindTCP(_ tcp: TCPServer, _ wanted: SocketAddress) async throws -> (SocketAddress, any Channel) {
         var attempts = wanted.port == 0 ? 16 : 1
         while true {
             attempts -= 1
@@ -178,21 +170,20 @@ package final class DNSServerService: Service {
             do {
                 // Bind without port sharing first, to detect another process on the port. The workers' shared sockets
                 // are bound right afterwards.
-                let descriptor = try DatagramSocket.bind(
-                    wanted, sharesPort: false, onlyIPv6: isOnlyIPv6(wanted), isMissing: isMissing)
+                let descriptor = try DatagramSocket.bind(wanted, sharesPort: false, onlyIPv6: isOnlyIPv6(wanted))
                 address.port = DatagramSocket.port(of: descriptor)
                 DatagramSocket.close(descriptor)
-                return (address, try await tcp.bind(address, onlyIPv6: isOnlyIPv6(wanted), isMissing: isMissing))
+                return (address, try await tcp.bind(address, onlyIPv6: isOnlyIPv6(wanted)))
             } catch {
                 if attempts > 0 { continue }
-                throw DNSServerError(flag: "--dns", value: wanted.hostPortText, reason: Self.reason(error))
+                throw DNSServerError(flag: "--dns", value: wanted.hostPortText, reason: ListenSocket.reason(of: error))
             }
         }
     }
 
     private func makeWorker(
         _ address: SocketAddress, _ deferred: DeferredAnswers, _ ordinary: OrdinarySockets?, sharing open: OpenSocket?,
-        onlyIPv6: Bool, isMissing: Bool
+        onlyIPv6: Bool
     ) throws -> UDPWorker {
         let answerSize = configuration.udpSizes.longest
         do {
@@ -203,8 +194,7 @@ package final class DNSServerService: Service {
                         if let open {
                             try DatagramSocket(sharing: open, answerSize: answerSize)
                         } else {
-                            try DatagramSocket(
-                                binding: address, onlyIPv6: onlyIPv6, isMissing: isMissing, answerSize: answerSize)
+                            try DatagramSocket(binding: address, onlyIPv6: onlyIPv6, answerSize: answerSize)
                         }
                     ordinary?.register(socket, at: address, onlyIPv6: onlyIPv6)
                     return socket
@@ -267,12 +257,6 @@ package final class DNSServerService: Service {
         return box
     }
 
-    private static func reason(_ error: any Error) -> String {
-        // 98 is EADDRINUSE on Linux.
-        if let error = error as? IOError, error.errnoCode == 98 { return "address already in use" }
-        return "\(error)"
-    }
-
     /// Serves until graceful shutdown. Call `bind` first.
     package func run() async throws {
         guard let resources = resources.withLock({ $0 }) else { return }
@@ -321,7 +305,6 @@ package final class DNSServerService: Service {
             if now - names > 10_000 + names / 8 { _ = malloc_trim(0) }
             if abs(now - names) > 10_000 + names / 8 { names = now }
             for interface in resources.withLock({ $0?.xdp ?? [] }) { interface.refresh() }
-            if missingAddresses.refresh() { publishServerAddresses() }
         }
     }
 

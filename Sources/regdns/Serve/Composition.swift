@@ -45,7 +45,7 @@ struct Composition: Sendable {
         let limiter = ConnectionLimiter(maxOutgoingSockets: outgoing, logger: logs.loggerForEventLoops("listeners"))
         context = ServerContext(
             node: plan.runtime.node, logs: logs, parts: ServerParts(statusOrder: .statusFields, metricsOrder: .metrics),
-            connectionLimiter: limiter, sockets: settings.sockets, memory: plan.memory)
+            connectionLimiter: limiter, sockets: settings.sockets, listeners: settings.listeners, memory: plan.memory)
         activeSettings = ActiveSettings(
             loaded, parts: context.parts, logs: logs, logger: logs.logger("main"), read: read)
     }
@@ -74,6 +74,7 @@ struct Composition: Sendable {
 
     /// Creates all parts and opens their sockets, and returns them in start order.
     private func assemble(monitorLoop: any EventLoop, logger: Logger) async throws(UserError) -> [any ServerPart] {
+        try context.missingAddresses.checkAnyExists(inherited: context.sockets)
         var features: [any Feature] = settings.features
         let server: Server = makeServer()
         for index in features.indices { try features[index].prepare(server) }
@@ -120,6 +121,7 @@ struct Composition: Sendable {
             plan: plan, context: context, registry: registry, clock: clock, unreadSettings: settings.unreadSettings)
         server.http.status = parts.providers { [activeSettings] in activeSettings.warnings }
         server.add(context.connectionLimiter, .runtime)
+        server.add(context.missingAddresses, .runtime)
         server.add(manager.isPresent ? ServiceManagerReporter(manager: manager, parts: parts) : nil, .runtime)
         server.add(activeSettings, .runtime)
         server.add(RegistrySettingsPart(registry: registry, leases: server.leases), .runtime)

@@ -12,6 +12,8 @@ struct ServeSettings: Sendable {
     /// Warnings for the log and `regdns status`: settings without effect, unknown variables and unauthenticated
     /// listeners.
     var warnings: [String]
+    /// The addresses of all listeners.
+    let listeners: [MissingAddresses.Listener]
     /// The sockets inherited from the service manager, which replace the configured listen addresses.
     var sockets = InheritedSockets.none
     /// The key of the shared settings in the external store, if it could not be read at startup.
@@ -26,6 +28,7 @@ struct ServeSettings: Sendable {
         // This comes last, because a feature's own check has a more specific message.
         for type in types.reversed() { try Self.checkDomain(of: type, values, among: plan.servedDomains) }
         (self.plan, self.features) = (plan, features)
+        listeners = MissingAddresses.Listener.all(in: values)
         warnings = values.notes + plan.store.warnings(values) + features.flatMap { $0.warnings(values, plan: plan) }
         warnings += values.unknownVariableWarnings + [plan.runtime.memoryLimit.warning].compactMap(\.self)
     }

@@ -1,5 +1,6 @@
 """Listen addresses that appear late, clients on directly connected networks, and dual-stack host names."""
 
+import re
 import subprocess
 import sys
 
@@ -59,6 +60,44 @@ class LateAddresses(ResolverTest):
                 result = run("lookup", "web.skydns.local", "--dns", f"{scheme}://{host}#dns.test", "--cacert", files.ca)
                 self.assertEqual(result.stdout, "10.0.0.7\n", result)
 
+    def test_are_reported_and_then_served_on_every_api(self):
+        hosts, ports = ("10.82.0.1", "[fd82::1]"), {"http": 8080, "etcd": 2379, "metrics": 9153}
+        flags = [word for name, port in ports.items() for host in hosts for word in (f"--{name}", f"{host}:{port}")]
+        server = self.server("--insecure", "--http", "127.0.0.1:8080", *flags)
+        server.http = "127.0.0.1:8080"
+        server.register("web", "10.0.0.7:80")
+        self.assertEqual(server.addresses("web"), ["10.0.0.7"])
+        degraded = server.call("GET", "/api/v1/status")["degraded"]
+        self.assertEqual(sorted(each["what"] for each in degraded), sorted([*ports] * 2))
+        wait_for(lambda: "--etcd [fd82::1]:2379: this machine has no such address" in server.log(), "it is logged")
+
+        for host in hosts:
+            ip(f"address add {host.strip('[]')} dev lo")
+        wait_for(lambda: missing_addresses(server) == 0, "the addresses have appeared")
+        for server.http in [f"{host}:{port}" for host in hosts for port in ports.values()]:
+            self.assertIn("regdns_", server.call("GET", "/metrics"))
+
+    def test_the_only_api_address_may_be_missing(self):
+        server = self.server("--insecure", "--http", "10.83.0.1:8080")
+        self.assertEqual(server.query("web.skydns.local")["rcode_name"], "NXDOMAIN")
+        ip("address add 10.83.0.1 dev lo")
+        server.call("GET", "/readyz")
+
+    def test_a_node_joins_once_its_gossip_address_exists(self):
+        for seed_host, host in (("10.77.0.1", "10.84.0.1"), ("[::1]", "[fd84::1]")):
+            flags = ("--gossip-profile", "local", "--join-timeout", "1s")
+            seed = self.server(*flags, "--gossip", f"{seed_host}:0", node="seed")
+            seed.register("web", "10.0.0.7:80")
+            late = self.server(*flags, "--gossip", f"{host}:0", "--join", seed.gossip, node="late")
+            self.assertEqual(missing_addresses(late), 1)
+            # The seed is reachable, but could not reach the node.
+            self.assertNotIn("late", seed.table("members"))
+
+            ip(f"address add {host.strip('[]')} dev lo")
+            wait_for(lambda late=late: late.addresses("web") == ["10.0.0.7"], "the node has synced", seconds=10)
+            wait_for(lambda late=late: missing_addresses(late) == 0, "the address has appeared")
+            self.assertRegex(seed.table("members"), rf"late +{re.escape(late.gossip)} +alive")
+
     def test_an_address_that_disappears_is_reported_until_it_returns(self):
         ip("address add 10.81.0.1/32 dev lo")
         server = self.server("--dns", "127.0.0.1:53,10.81.0.1:53", "--transfer", "127.0.0.1")
@@ -77,8 +116,12 @@ class LateAddresses(ResolverTest):
         wait_for(lambda: server.addresses("ns.dns") == ["10.80.0.1"], "the server's name has the new address")
 
     def test_the_server_exits_if_no_address_exists(self):
-        for flags in ("--dns 10.79.0.1:53,[fd79::1]:53", "--dns off --dns-https-plain true --dns-https 10.79.0.1:80"):
-            result = run(*f"serve --http 127.0.0.1:0 --etcd off --forward off {flags}".split())
+        for flags in (
+            "--http 127.0.0.1:0 --dns 10.79.0.1:53,[fd79::1]:53",
+            "--http 127.0.0.1:0 --dns off --dns-https-plain true --dns-https 10.79.0.1:80",
+            "--http 10.79.0.1:80 --dns off --metrics [fd79::1]:81 --insecure",
+        ):
+            result = run(*f"serve --etcd off --forward off {flags}".split())
             self.assertEqual(result.returncode, 2, result)
             self.assertIn("choose an address of this machine", result.stderr)
 

@@ -1,5 +1,6 @@
 import DNSServer
 import DNSWire
+import Listening
 import NIOCore
 import NIOPosix
 import Settings
@@ -28,7 +29,7 @@ struct Secondary: Hashable, Sendable, CustomStringConvertible {
         guard !usable.contains(where: { $0.host == "0.0.0.0" || $0.host == "::" }) else { return nil }
         let ranked = usable.filter { $0.isLoopback == endpoint.isLoopback } + usable.filter { !$0.isLoopback }
         let candidates = ranked.compactMap { try? SocketAddress(ipAddress: $0.host, port: 0) }
-            .filter { !MissingAddresses.isMissing($0) }
+            .filter { !ListenSocket.isMissing($0) }
         guard usable.count > 1, let routed = await routedSource()?.ipAddress else { return candidates.first }
         if let exact = candidates.first(where: { $0.ipAddress == routed }) { return exact }
         // The server may listen on another address of the route's interface, such as a virtual IP address.

@@ -49,15 +49,11 @@ struct DoHListener: Sendable {
                 certificates.current.https
             }
         }
-        let missing: [SocketAddress] = endpoints.compactMap(\.socketAddress).filter {
-            streams.missingAddresses.watch($0, flag: "--dns-https")
-        }
         do throws(ListenError) {
             listener = try await HTTPListener.bind(
                 context.sockets.addresses(endpoints, .dnsOverHTTPS), responder: responder, limits: limits,
                 counters: HTTPCounters(), budget: budget, tls: tls, http2: setup, browserGuard: browserGuard,
-                admit: { streams.clientLimit.admit($0) }, allowsMissingAddresses: !missing.isEmpty,
-                eventLoopGroup: streams.group)
+                admit: { streams.clientLimit.admit($0) }, eventLoopGroup: streams.group)
         } catch {
             throw .listener("--dns-https", "\(error.address)", error.reason)
         }

@@ -1,5 +1,6 @@
 import DNSServer
 import HTTPServer
+import Listening
 import Logging
 import Metrics
 import NIOCore
@@ -36,11 +37,9 @@ struct DoTListener: Sendable {
                 for socket in open { sockets.append(try await streams.take(socket.descriptor, tls: secure)) }
                 guard open.isEmpty, let address = endpoint.socketAddress else { continue }
                 let sharesPortWithIPv4 = endpoints.contains { !$0.isIPv6 && $0.port == endpoint.port && $0.port != 0 }
-                let isMissing: Bool = streams.missingAddresses.watch(address, flag: "--dns-tls")
-                sockets.append(
-                    try await streams.bind(address, onlyIPv6: sharesPortWithIPv4, isMissing: isMissing, tls: secure))
+                sockets.append(try await streams.bind(address, onlyIPv6: sharesPortWithIPv4, tls: secure))
             } catch {
-                throw .listener("--dns-tls", endpoint.description, HTTPListener.reason(of: error))
+                throw .listener("--dns-tls", endpoint.description, ListenSocket.reason(of: error))
             }
         }
         for socket in sockets { await context.connectionLimiter.manage(for: socket, "--dns-tls") }

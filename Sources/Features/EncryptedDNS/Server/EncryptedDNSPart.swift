@@ -31,8 +31,6 @@ package struct EncryptedDNSPart: Service, ServerPart {
         self.streams = streams
         clients = DNSClientPolicy(configuration.clients)
         certificates = configuration.certificates.map { DNSCertificates($0, logger: context.logs.logger("dns")) }
-        streams.missingAddresses.allow(
-            ifAnyExists: (configuration.tlsEndpoints + configuration.httpsEndpoints).compactMap(\.socketAddress))
         tls = try await DoTListener(
             configuration.tlsEndpoints, certificates: certificates, streams: streams, context: context)
         https = try await DoHListener(

@@ -49,7 +49,7 @@ extension EtcdPart {
             registry: storage.registry, writer: storage.externalWriter, durability: storage.durability,
             numbers: storage.externalWriter == nil ? localNumbers.tagged(storage.revisionMarker ?? 0) : .clusters,
             shared: shared, clock: clock)
-        let listening = ListeningAddresses()
+        let listening = ListeningAddresses(missing: context.missingAddresses)
         var v3Configuration = EtcdV3Configuration()
         v3Configuration.isGossipEnabled = storage.revisionMarker != nil
         v3Configuration.maxWatchers = context.memory.scaled(v3Configuration.maxWatchers, like: .connections)
@@ -95,8 +95,12 @@ extension EtcdPart {
 /// The addresses of the etcd listener, which are set once it is bound.
 private final class ListeningAddresses: Sendable {
     private let state = Mutex<[EtcdAddress]>([])
+    private let missing: MissingAddresses
 
-    var addresses: [EtcdAddress] { state.withLock { $0 } }
+    init(missing: MissingAddresses) { self.missing = missing }
+
+    /// Those that exist, because clients send their later requests to the addresses in the member list.
+    var addresses: [EtcdAddress] { state.withLock { $0 }.filter { !missing.contains(host: $0.host) } }
 
     func set(_ addresses: [EtcdAddress]) { state.withLock { $0 = addresses } }
 }

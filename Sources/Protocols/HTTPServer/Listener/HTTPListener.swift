@@ -1,5 +1,6 @@
 package import Basics
 import Glibc
+import Listening
 package import NIOCore
 import NIOPosix
 import ServiceLifecycle
@@ -47,13 +48,12 @@ package final class HTTPListener: Service {
     ///   - http2: Configures connections that start with the HTTP/2 preface. If nil, they are rejected.
     ///   - browserGuard: The Origin and Host checks. The default allows no other origin and no extra host name.
     ///   - admit: Decides whether to serve a new connection, which is closed otherwise. Called on its event loop.
-    ///   - allowsMissingAddresses: Whether to bind addresses that the machine does not have yet.
     /// - Throws: `ListenError` if any address cannot be bound. All sockets are then closed.
     package static func bind(
         _ addresses: [ListenAddress], responder: any HTTPResponder, limits: HTTPLimits = HTTPLimits(),
         counters: HTTPCounters, budget: MemoryBudget? = nil, hangReport: HangReport = HangReport(),
         tls: TLSHooks? = nil, http2: HTTP2Setup? = nil, browserGuard: BrowserGuard = BrowserGuard(),
-        admit: (@Sendable (any Channel) -> Bool)? = nil, allowsMissingAddresses: Bool = false,
+        admit: (@Sendable (any Channel) -> Bool)? = nil,
         eventLoopGroup: any EventLoopGroup = MultiThreadedEventLoopGroup.singleton
     ) async throws(ListenError) -> HTTPListener {
         let budget = budget ?? MemoryBudget(limit: limits.heldBytes)
@@ -72,7 +72,7 @@ package final class HTTPListener: Service {
             submit: { queue.submit($0) })
         var sockets: [any Channel] = []
         for address in addresses {
-            var bootstrap = bootstrap(eventLoopGroup, onlyIPv6: address.mustExcludeIPv4(among: addresses))
+            let bootstrap = bootstrap(eventLoopGroup, onlyIPv6: address.mustExcludeIPv4(among: addresses))
                 .childChannelInitializer { channel in
                     guard admit?(channel) ?? true else { return channel.close() }
                     return channel.eventLoop.makeCompletedFuture {
@@ -81,14 +81,11 @@ package final class HTTPListener: Service {
                         try setup.configure(channel)
                     }
                 }
-            if allowsMissingAddresses {
-                bootstrap = bootstrap.serverChannelOption(.ipOption(.init(rawValue: IP_FREEBIND)), value: 1)
-            }
             do {
                 sockets.append(try await listen(at: address, bootstrap))
             } catch {
                 for socket in sockets { try? await socket.close() }
-                throw ListenError(address: address, reason: reason(of: error))
+                throw ListenError(address: address, reason: ListenSocket.reason(of: error))
             }
         }
         return HTTPListener(addresses, sockets, setup, queue, eventLoopGroup)
@@ -117,7 +114,7 @@ package final class HTTPListener: Service {
         guard let descriptor = address.socket else {
             // The system resolver rejects even `::` on a machine whose interfaces have only IPv4 addresses.
             if let literal = try? SocketAddress(ipAddress: address.host, port: address.port) {
-                return try await bootstrap.bind(to: literal).get()
+                return try await ListenSocket.bind(bootstrap, to: literal).get()
             }
             return try await bootstrap.bind(host: address.host, port: address.port).get()
         }
@@ -125,17 +122,6 @@ package final class HTTPListener: Service {
         // Restore the backlog that NIO shortened. Clients queue in it while the server restarts.
         _ = Glibc.listen(descriptor, 4096)
         return socket
-    }
-
-    /// Describes why a TCP socket could not be bound.
-    package static func reason(of error: any Error) -> String {
-        if error is SocketAddressError.UnknownHost { return "the host name does not resolve" }
-        return switch (error as? IOError)?.errnoCode {
-        case EADDRINUSE: "address already in use"
-        case EACCES: "permission denied"
-        case EADDRNOTAVAIL: "this machine has no such address"
-        default: "\(error)"
-        }
     }
 
     package func run() async throws {

@@ -69,6 +69,7 @@ package final class DNSPart: Service, ServerPart {
             stubs: configuration.stubZones ? StubMatcher(view, layout: registry.layout) : nil,
             logger: context.logs.loggerForEventLoops("dns"))
         registry.addObserver(AliasLogger(view: server.view, logger: context.logs.loggerForEventLoops("dns")))
+        context.missingAddresses.observe { [server] in server.publishServerAddresses() }
         viewInputs = Mutex(ViewInputs(settings: view))
         listen = configuration.listen
         self.forwarding = forwarding
@@ -127,7 +128,7 @@ package final class DNSPart: Service, ServerPart {
             + (server.interfaces.map { [(name: "dns_xdp", value: $0)] } ?? [])
     }
     package var degradations: [Degradation] {
-        server.lostSockets.map { .init(what: "dns", why: "\($0)") } + server.missingAddresses.degradations
+        server.lostSockets.map { .init(what: "dns", why: "\($0)") }
     }
 
     package func prepare(_ change: SettingChange) throws(UserError) -> SettingChange.Step? {

@@ -1,6 +1,7 @@
 import CDatagram
 package import DNSWire
 import Glibc
+import Listening
 package import NIOCore
 
 /// A failed system call and its errno.
@@ -41,10 +42,8 @@ package final class DatagramSocket: DatagramTransport, @unchecked Sendable {
     /// Binds a socket that shares its port with the other threads' sockets.
     ///
     /// - Parameter answerSize: The maximum response size in bytes.
-    convenience init(binding address: SocketAddress, onlyIPv6: Bool, isMissing: Bool = false, answerSize: Int)
-        throws(SystemCallError)
-    {
-        let descriptor: Int32 = try Self.bind(address, sharesPort: true, onlyIPv6: onlyIPv6, isMissing: isMissing)
+    convenience init(binding address: SocketAddress, onlyIPv6: Bool, answerSize: Int) throws(SystemCallError) {
+        let descriptor: Int32 = try Self.bind(address, sharesPort: true, onlyIPv6: onlyIPv6)
         try self.init(descriptor, at: address, answerSize: answerSize)
     }
 
@@ -97,27 +96,17 @@ package final class DatagramSocket: DatagramTransport, @unchecked Sendable {
 
     /// Binds and returns a UDP socket. Without `sharesPort`, it fails if the port is in use.
     ///
-    /// - Parameters:
-    ///   - onlyIPv6: Keeps an IPv6 wildcard from accepting IPv4, so that IPv4 sockets can use the same port.
-    ///   - isMissing: Allows an address that the machine does not have yet.
-    static func bind(
-        _ address: SocketAddress, sharesPort: Bool, onlyIPv6: Bool, isMissing: Bool = false
-    ) throws(SystemCallError) -> Int32 {
+    /// - Parameter onlyIPv6: Keeps an IPv6 wildcard from accepting IPv4, so that IPv4 sockets can use the same port.
+    static func bind(_ address: SocketAddress, sharesPort: Bool, onlyIPv6: Bool) throws(SystemCallError) -> Int32 {
         let descriptor = socket(address.family, Int32(SOCK_DGRAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
         guard descriptor >= 0 else { throw SystemCallError(call: "socket", code: errno) }
         var one: Int32 = 1
         var isOnlyIPv6: Int32 = onlyIPv6 ? 1 : 0
         if sharesPort { _ = unsafe setsockopt(descriptor, SOL_SOCKET, SO_REUSEPORT, &one, socklen_t(4)) }
-        // The option applies to IPv6 sockets too.
-        if isMissing { _ = unsafe setsockopt(descriptor, Int32(IPPROTO_IP), IP_FREEBIND, &one, socklen_t(4)) }
         if address.family == AF_INET6 {
             _ = unsafe setsockopt(descriptor, Int32(IPPROTO_IPV6), IPV6_V6ONLY, &isOnlyIPv6, socklen_t(4))
         }
-        let result = unsafe address.withSockAddr { pointer, size in
-            unsafe Glibc.bind(descriptor, pointer, socklen_t(size))
-        }
-        guard result == 0 else {
-            let code = errno
+        if let code = ListenSocket.bind(descriptor: descriptor, to: address) {
             Glibc.close(descriptor)
             throw SystemCallError(call: "bind", code: code)
         }

@@ -1,5 +1,6 @@
 package import Basics
 import Glibc
+import Listening
 import Logging
 package import NIOCore
 package import NIOPosix
@@ -56,8 +57,6 @@ package final class TCPServer: Sendable {
     /// Applies to the TCP and TLS listeners. Other listeners may share it.
     package let clientLimit = ClientConnectionLimit()
     package let counters = TCPCounters()
-    /// Shared by the listeners of all transports.
-    package let missingAddresses: MissingAddresses
     private let engines: [ObjectIdentifier: NIOLoopBound<EngineBox>]
     package let deferred: DeferredAnswers
     package let totals: EngineTotals
@@ -69,15 +68,13 @@ package final class TCPServer: Sendable {
     /// `makeEngine` is called once on each event loop.
     init(
         group: MultiThreadedEventLoopGroup, deferred: DeferredAnswers, totals: EngineTotals,
-        clock: RegistryClock, limits: TCPLimits, missingAddresses: MissingAddresses,
-        makeEngine: @escaping @Sendable () throws -> EngineBox
+        clock: RegistryClock, limits: TCPLimits, makeEngine: @escaping @Sendable () throws -> EngineBox
     ) async throws {
         self.group = group
         self.deferred = deferred
         self.totals = totals
         self.clock = clock
         self.limits = limits
-        self.missingAddresses = missingAddresses
         var engines: [ObjectIdentifier: NIOLoopBound<EngineBox>] = [:]
         for loop in group.makeIterator() {
             engines[ObjectIdentifier(loop)] = try await loop.submit { NIOLoopBound(try makeEngine(), eventLoop: loop) }
@@ -93,18 +90,14 @@ package final class TCPServer: Sendable {
     ///
     /// - Parameters:
     ///   - onlyIPv6: See `DatagramSocket.bind`.
-    ///   - isMissing: Allows an address that the machine does not have yet.
     ///   - tls: If set, the listener serves DNS over TLS (RFC 7858).
-    package func bind(_ address: SocketAddress, onlyIPv6: Bool, isMissing: Bool = false, tls: TLSSetup? = nil)
-        async throws -> any Channel
-    {
+    package func bind(_ address: SocketAddress, onlyIPv6: Bool, tls: TLSSetup? = nil) async throws -> any Channel {
         var bootstrap = bootstrap(tls)
-        if isMissing { bootstrap = bootstrap.serverChannelOption(.ipOption(.init(rawValue: IP_FREEBIND)), value: 1) }
         if case .v6 = address {
             bootstrap = bootstrap.serverChannelOption(
                 ChannelOptions.Types.SocketOption(level: .ipv6, name: .ipv6_v6only), value: onlyIPv6 ? 1 : 0)
         }
-        return try await bootstrap.bind(to: address).get()
+        return try await ListenSocket.bind(bootstrap, to: address).get()
     }
 
     /// Adopts a socket that is already listening.
