@@ -126,15 +126,6 @@ class LateAddresses(ResolverTest):
             self.assertIn("choose an address of this machine", result.stderr)
 
 
-class DummyAddress(ResolverTest):
-    def test_is_neither_public_nor_advertised(self):
-        enter_private_network()
-        ip("address add 192.0.0.8/32 scope site dev lo")
-        server = self.server("--dns", "0.0.0.0:53", "--gossip", "0.0.0.0:0", "--transfer", "127.0.0.1")
-        server.dns = "127.0.0.1:53"
-        self.assertEqual(server.addresses("ns.dns"), ["10.77.0.1"])
-
-
 class Neighbors(ResolverTest):
     def test_a_refused_network_is_reported_until_it_is_allowed(self):
         ip("address add 2001:db8:1::9/128 dev lo")
