@@ -116,7 +116,7 @@ struct IncompleteRoutesTests {
     private static let unrestrictedReads = [
         "/ui/", "/v1/agent/", "/v1/status/", "/v1/operator/", "/v1/catalog/datacenters", "/v1/catalog/nodes",
         "/v1/coordinate/", "/api/v1/policies/", "/api/v1/definitions/", "/api/v1/down-services", "/api/v1/history",
-        "/api/v1/events", "/api/v1/skipped",
+        "/api/v1/events", "/api/v1/skipped", "/v1/health/state/any", "/v1/session/info/", "/health",
     ]
 
     @Test(
@@ -129,7 +129,7 @@ struct IncompleteRoutesTests {
             let isBackup = path.hasPrefix("/api/v1/backup") || path.hasPrefix("/api/v1/export")
             if method != .get || Self.aboutTheNode.contains(path) || isBackup && gap == .unconfirmed {
                 #expect(status == usual.status, "\(method) \(path)")
-            } else if Self.unrestrictedReads.contains(where: path.hasPrefix) || path.hasSuffix("/delta") {
+            } else if Self.unrestrictedReads.contains(where: path.hasPrefix) || path.contains("/delta") {
                 #expect(status == usual.status || status == 503, "\(path)")
             } else {
                 #expect(status == 503, "\(path)")

@@ -18,6 +18,12 @@ def register(server, name, address="10.1.0.1"):
     server.call("PUT", "/v1/agent/service/register", {"Name": name, "Address": address})
 
 
+def retire(server):
+    """Stops a node for good, so that its peers remove its services."""
+    server.call("PUT", "/v1/agent/leave")
+    server.stop()
+
+
 def agents(server, name):
     """Returns the nodes that have a service."""
     return sorted(instance["Node"] for instance in server.call("GET", f"/v1/catalog/service/{name}"))
@@ -77,7 +83,7 @@ class CloneTest(HealthTest):
     def test_restarted_clone_gives_everything_back(self):
         clone = self.replace_original()
         register(clone, "moved")
-        clone.stop()
+        retire(clone)
         self.wait_for_agents(self.peer, web=[], moved=[])
         clone.start()
         self.wait_for_agents(self.peer, web=["copy"], moved=["copy"])
@@ -115,7 +121,7 @@ class CloneTest(HealthTest):
         self.original.start("--node", "n2")
         register(self.original, "web", "10.1.0.2")
         self.wait_for_agents(clone, web=["copy", "n2"])
-        self.original.stop()
+        retire(self.original)
         self.wait_for_agents(clone, web=["copy"])
         self.assertEqual(clone.addresses("web"), ["10.1.0.1"])
         self.assertEqual(clone.health(self.pinned)["node"], "copy")
@@ -129,7 +135,7 @@ class CloneTest(HealthTest):
     def test_outdated_service_is_not_adopted(self):
         clone = self.copy()
         self.change_services()
-        self.original.stop()
+        retire(self.original)
         self.wait_for_agents(self.peer, web=[], moved=[])
         clone.start()
         self.wait_for_agents(clone, web=["copy"])
@@ -141,7 +147,7 @@ class CloneTest(HealthTest):
         register(self.original, "web")
         snapshot = self.copy().directory / "data"
         self.change_services()
-        self.original.stop()
+        retire(self.original)
         self.wait_for_agents(self.peer, web=[], moved=[])
         shutil.rmtree(self.original.directory / "data")
         snapshot.rename(self.original.directory / "data")

@@ -76,7 +76,7 @@ struct ConsulCatalog: Sendable {
             json.name("Services")
             try services(&json, &meter)
             json.endObject()
-        }
+        }.listing(isEmpty: node == nil)
     }
 
     private typealias NodeContent = (node: NodeRecord, instances: AnySequence<CatalogInstance>)
