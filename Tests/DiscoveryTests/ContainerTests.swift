@@ -189,7 +189,7 @@ struct ContainerTests {
     func dnsTTL(_ healthCheck: String, _ environment: String, _ expected: UInt32) throws {
         let items = read(try container(healthCheck: healthCheck, environment: environment)).items
         #expect(items.map(\.registration.ttl) == [expected])
-        #expect(items.map { $0.marked("-other")?.registration.ttl } == [expected])
+        #expect(items.map { $0.replacing(id: "other").registration.ttl } == [expected])
     }
 
     @Test("Unsupported and doubtful settings produce warnings")

@@ -25,7 +25,7 @@ struct IncrementalUpdateTests {
                 return "s/\(Int.random(in: 0..<8, using: &random))\(suffix):\(Bool.random(using: &random))"
             }
             var object = SourceReading(items: items(texts))
-            object.mark = id == "o2" ? nil : "-\(id)"
+            object.idSuffix = id < "o2" ? "" : "-\(id)"
             objects[id] = texts.isEmpty ? nil : object
             byEvents.take(.one(id, objects[id]), now: now)
             byListings.take(.all(objects), now: now)

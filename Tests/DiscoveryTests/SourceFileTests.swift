@@ -27,8 +27,8 @@ struct SourceFileTests {
     @Test func readsPriorityAndWeight() throws {
         let entry = "instances:\n- {service_name: db, endpoint: {value: '10.9.0.1:1'}, priority: 5, weight: "
         let item = try #require(try parse(entry + "9000}", .yaml).items.first)
-        for registration in [item.registration, item.marked("-2")?.registration] {
-            #expect(registration?.priority == 5 && registration?.weight == 9000)
+        for registration in [item.registration, item.replacing(id: "2").registration] {
+            #expect(registration.priority == 5 && registration.weight == 9000)
         }
         let parseError = #expect(throws: SourceFile.ParseError.self) { try parse(entry + "65536}", .yaml) }
         #expect(parseError?.reason == "weight: expected an integer from 0 to 65535, got 65536")

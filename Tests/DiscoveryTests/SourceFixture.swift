@@ -24,10 +24,10 @@ struct SourceFixture {
     }
 
     /// Applies the core's changes one at a time until there are none left.
-    func settle(_ core: inout SourceCore) throws {
+    func settle(_ core: inout SourceCore, drains: StickyIDs.Drains = [:]) throws {
         for _ in 0..<10 {
             let changes = registry.catalogChanges
-            let difference = self.difference(core)
+            let difference = self.difference(core, drains: drains)
             if core.isUpToDate(changes, now: clock.now) { #expect(difference.changes.isEmpty) }
             for change in difference.changes {
                 do {
@@ -38,14 +38,15 @@ struct SourceFixture {
                 }
             }
             core.settled(difference, of: core, changes, at: clock.now)
-            if self.difference(core).changes.isEmpty { return }
+            if self.difference(core, drains: drains).changes.isEmpty { return }
         }
         Issue.record("\(core.rules.node) never comes to rest")
     }
 
-    func difference(_ core: SourceCore) -> SourceDifference {
+    func difference(_ core: SourceCore, drains: StickyIDs.Drains = [:]) -> SourceDifference {
         return core.difference(
-            registry.layout, owned: registry.entries(ownedBy: core.rules.witness, of: "files"), now: clock.now
+            registry.layout, owned: registry.entries(ownedBy: core.rules.witness, of: "files"), drains: drains,
+            now: clock.now
         ) { registry.entry(namespace: $0.namespace, id: $0.id) }
     }
 

@@ -45,9 +45,12 @@ struct SourceCore: Sendable {
     /// The desired registrations; nil before the first listing.
     private(set) var wanted: [SourceKey: SourceItem]?
     /// The services whose `SourceReading.unready` instances are wanted too.
-    private var minLocalServices: Set<String> = []
-    /// The IDs that several items had in the last full computation of `wanted`, and the IDs that they got instead.
+    private(set) var minLocalServices: Set<String> = []
+    /// The keys that several items had in the last full computation of `wanted`.
     private var contested: Set<SourceKey> = []
+    /// The `eventCount` at which an event added each instance that has not been written yet. Nodes that share a store
+    /// get the same events but write at different times, so they agree on new IDs only if they follow this order.
+    private(set) var arrivals: [SourceKey: Int] = [:]
     /// Instances that changed in the source and have not been written yet.
     private(set) var fresh: Set<SourceKey> = []
     /// Instances that the source does not list, but whose entries stay (`SourceReading.retainedIDs`).
@@ -194,6 +197,7 @@ struct SourceCore: Sendable {
     func undoesOtherWriter(_ difference: SourceDifference) -> Bool {
         guard isClustered, writtenSession == listedSession else { return false }
         let retried = Set(taken).union(rejections.keys)
+        let removed = Set(removed.flatMap { [$0.short, $0.suffixed] })
         return difference.changes.contains { change in
             !change.isRenewal && !fresh.contains(change.key) && !removed.contains(change.key)
                 && !retried.contains(change.key)
@@ -228,28 +232,24 @@ struct SourceCore: Sendable {
     /// may depend on other objects.
     private mutating func updateWanted(from old: SourceReading, to new: SourceReading) -> Bool {
         let items: [SourceItem] = wantedItems(of: new)
-        let (oldKeys, newKeys) = (Set(wantedItems(of: old).map(\.key)), Set(items.map(\.key)))
+        let (oldKeys, newKeys) = (Set(wantedItems(of: old).map(old.key)), Set(items.map(new.key)))
         guard old.warnings == new.warnings, old.retainedIDs == new.retainedIDs, newKeys.count == items.count,
             (wanted?.count ?? 0) + newKeys.count < rules.maxItems, !oldKeys.contains(where: contested.contains),
             newKeys.subtracting(oldKeys).allSatisfy({ wanted?[$0] == nil })
         else { return false }
-        // See `reserved` in `recomputeWanted`.
-        if !minLocalServices.isEmpty, old.unready != new.unready {
-            for item in old.unready + new.unready {
-                let isShared: Bool =
-                    contested.contains(item.key) || wanted?[item.key] != nil && !oldKeys.contains(item.key)
-                if isShared || minLocalServices.contains(item.service) { return false }
-            }
-        }
         eventCount += 1
         for key in oldKeys.subtracting(newKeys) {
             wanted?[key] = nil
             fresh.remove(key)
+            arrivals[key] = nil
             if isWriter == true, !retained.contains(key) { removed.insert(key) }
         }
         for item in items {
-            if wanted?.updateValue(item, forKey: item.key) != item { fresh.insert(item.key) }
-            removed.remove(item.key)
+            let key: SourceKey = new.key(of: item)
+            let previous: SourceItem? = wanted?.updateValue(item, forKey: key)
+            if previous != item { fresh.insert(key) }
+            if previous == nil, rules.sharesStore, rules.hasIDSuffixes { arrivals[key] = eventCount }
+            removed.remove(key)
         }
         return true
     }
@@ -262,25 +262,18 @@ struct SourceCore: Sendable {
         contested = []
         var warnings: [String] = []
         var skipped = 0
-        // An instance that is not ready needs the ID that it will have later, or its drain would move to another.
-        var reserved: Set<SourceKey> = []
         for (id, object) in sourceObjects.sorted(by: { $0.key < $1.key }) {
             warnings += object.warnings
-            defer { reserved.formUnion(object.unready.lazy.map(\.key)) }
             for item in wantedItems(of: object) {
-                var item = item
-                if items[item.key] != nil || minLocalServices.contains(item.service) && reserved.contains(item.key) {
-                    contested.insert(item.key)
-                    if items[item.key]?.item != item, let marked = object.mark.flatMap(item.marked) { item = marked }
-                    contested.insert(item.key)
-                }
-                if let other = items[item.key] {
+                let key: SourceKey = object.key(of: item)
+                if let other = items[key] {
+                    contested.insert(key)
                     guard other.item != item else { continue }
                     warnings.append(
                         "\(id): \(item.service)/\(item.id) is also defined in \(other.object), which takes precedence"
                     )
                 } else if items.count < rules.maxItems {
-                    items[item.key] = (item, id)
+                    items[key] = (item, id)
                 } else {
                     skipped += 1
                 }
@@ -315,15 +308,16 @@ struct SourceCore: Sendable {
     ///
     /// - Parameter find: See `SourceDifference.compare`.
     func difference(
-        _ layout: KeyLayout, owned: [Entry], now: Int64, writesFullEntries: Bool = false, find: (SourceItem) -> Entry?
+        _ layout: KeyLayout, owned: [Entry], drains: StickyIDs.Drains = [:], now: Int64,
+        writesFullEntries: Bool = false, find: (SourceItem) -> Entry?
     ) -> SourceDifference {
         var difference = SourceDifference(rules: rules, layout: layout, writesFullEntries: writesFullEntries)
         let refused = rejections.filter { key, rejection in rejection.until > now && wanted?[key] == rejection.item }
         difference.unknown = Set(sourceObjects.values.compactMap(\.unknown))
         difference.retainedIDs = retained
         difference.compare(
-            isOutdated ? nil : wanted, fresh: fresh, refused: Set(refused.keys), owned: owned,
-            renews: now >= nextRenewal, find: find)
+            isOutdated ? nil : wanted, ids: StickyIDs(self, drains: drains), fresh: fresh, refused: Set(refused.keys),
+            owned: owned, renews: now >= nextRenewal, find: find)
         return difference
     }
 
@@ -336,6 +330,7 @@ struct SourceCore: Sendable {
         rejections = rejections.filter { key, rejection in wanted?[key] == rejection.item }
         if !earlier.isOutdated {
             fresh = fresh.filter { wanted?[$0] != earlier.wanted?[$0] }
+            arrivals = arrivals.filter { fresh.contains($0.key) }
             removed.subtract(earlier.removed)
             if earlier.wanted != nil { writtenSession = earlier.listedSession }
         }

@@ -16,6 +16,7 @@ struct SourceDifference {
             case apply([Intent])
         }
 
+        /// The key in the listing, or that of the entry if the listing has no instance for it.
         let key: SourceKey
         fileprivate let plan: Plan
         /// Whether the change only renews the lease.
@@ -59,28 +60,30 @@ struct SourceDifference {
     ///
     /// - Parameters:
     ///   - wanted: The source's listing; nil before the first one, when only renewals are produced.
+    ///   - ids: Chooses the ID of each listed instance.
     ///   - fresh: The instances that changed in the listing. If nodes disagree about an ID, the last change wins.
     ///   - refused: The instances that the store rejected. Their existing entries are not changed.
     ///   - owned: The stored entries that have this witness, plus other entries that the source replaces.
     ///   - renews: Whether to renew leases.
     ///   - find: Looks up the entry with an item's ID or key when it is not in `owned`.
     mutating func compare(
-        _ wanted: [SourceKey: SourceItem]?, fresh: Set<SourceKey>, refused: Set<SourceKey>, owned: [Entry],
-        renews: Bool, find: (SourceItem) -> Entry?
+        _ wanted: [SourceKey: SourceItem]?, ids: StickyIDs, fresh: Set<SourceKey>, refused: Set<SourceKey>,
+        owned: [Entry], renews: Bool, find: (SourceItem) -> Entry?
     ) {
-        var known = [SourceKey: Entry](minimumCapacity: owned.count)
-        for entry in owned { if let key = entry.sourceKey { known[key] = entry } }
+        let (indexed, duplicates) = index(owned, find: find)
+        var known: [SourceKey: Entry] = indexed
         guard let wanted else {
             if renews { for (key, entry) in known.sorted(by: { $0.key < $1.key }) { renew(entry, key) } }
             return
         }
-        for (key, item) in wanted {
-            let entry = known.removeValue(forKey: key) ?? find(item)
-            if refused.contains(key) {
-                if renews, let entry, entry.sourceOrigin?.source == rules.source { renew(entry, key) }
-                continue
+        ids.assign(wanted, find: { indexed[$0.key] ?? find($0) }) { assignment in
+            let (key, item, entry) = (assignment.key, assignment.item, assignment.entry)
+            known[item.key] = nil
+            if !refused.contains(key) {
+                compare(item, key, with: entry, isFresh: fresh.contains(key), renews: renews)
+            } else if renews, let entry, entry.sourceOrigin?.source == rules.source {
+                renew(entry, key)
             }
-            compare(item, key, with: entry, isFresh: fresh.contains(key), renews: renews)
         }
         // Amendments come first, because a failed put ends the round. Puts come before deletes, so a service that moves
         // always has an instance.
@@ -93,6 +96,32 @@ struct SourceDifference {
                 renew(entry, key)
             }
         }
+        for entry in duplicates { if let key = entry.sourceKey { leave(entry, key) } }
+    }
+
+    /// Returns the entries by their keys, and separately those that have lost their ID to another entry.
+    ///
+    /// Two writers that do not see each other's writes in time can give the same short ID to different services. The
+    /// registry chooses the same holder on every node.
+    private func index(
+        _ owned: [Entry], find: (SourceItem) -> Entry?
+    ) -> (indexed: [SourceKey: Entry], duplicates: [Entry]) {
+        var indexed = [SourceKey: Entry](minimumCapacity: owned.count)
+        var duplicates: [Entry] = []
+        for entry in owned {
+            guard let key = entry.sourceKey else { continue }
+            let previous: Entry? = indexed.updateValue(entry, forKey: key)
+            guard rules.hasIDSuffixes, previous != nil || rules.sharesStore, let registration = entry.registration
+            else { continue }
+            let holder: Entry? = find(SourceItem(namespace: entry.namespace, registration: registration))
+            if let holder, holder !== entry, holder.key != entry.key {
+                indexed[key] = previous
+                duplicates.append(entry)
+            } else if let previous {
+                duplicates.append(previous)
+            }
+        }
+        return (indexed, duplicates)
     }
 
     private mutating func compare(
@@ -171,7 +200,7 @@ private final class SourceIntents: Sendable {
 
     func put(_ registration: Registration, _ key: SourceKey, witnesses: [String], over entry: Entry?) -> [Intent] {
         guard let instance = registration.instance else { return [] }
-        let storeKey = layout.primaryKey(service: instance.service, id: key.id)
+        let storeKey = layout.primaryKey(service: instance.service, id: instance.id)
         var guarded: [Precondition] = [entry.map { .modRevision($0.modRevision) } ?? .absent]
         var intents: [Intent] = []
         if let entry, entry.key != storeKey {
@@ -223,7 +252,7 @@ extension Registration {
     }
 
     /// Returns a copy whose instance has the given origin (`SourceOrigin.text`).
-    fileprivate func from(_ origin: String) -> Registration {
+    func from(_ origin: String) -> Registration {
         var copy = self
         copy.instance = instance.map {
             InstanceAttributes(

@@ -75,9 +75,9 @@ package struct SourceReading: Hashable, Sendable {
     package var warnings: [String]
     /// A namespace whose registrations cannot be determined now. Its existing entries are retained.
     package var unknown: Namespace?
-    /// A suffix for an instance ID that collides with one from another object. If nil, only the other instance is
-    /// registered.
-    package var mark: String?
+    /// Set if other objects may list the same IDs for instances of their own. `StickyIDs` appends it to an ID that is
+    /// not free. It must be unique to the object. If it is empty, only the first instance with an ID is registered.
+    package var idSuffix: String = ""
     /// IDs in the default namespace whose existing entries are retained. They are never created or changed.
     package var retainedIDs: Set<String>
 
@@ -94,6 +94,9 @@ package struct SourceReading: Hashable, Sendable {
 extension SourceReading {
     /// A reading with the items' IDs moved to `retainedIDs`: their entries stay, but none is created or changed.
     package var retainingOnly: SourceReading { SourceReading(retainedIDs: retainedIDs.union(items.map(\.id))) }
+
+    /// Returns the key of one of its items in the listing.
+    func key(of item: SourceItem) -> SourceKey { SourceKey(namespace: item.namespace, id: item.id, suffix: idSuffix) }
 
     /// Gives bare zones the region of this node.
     func withDefault(region: String?) -> SourceReading {
@@ -159,15 +162,15 @@ package struct SourceItem: Hashable, Sendable {
         SourceItem(namespace: namespace, registration: registration.withHealth(health))
     }
 
-    /// Returns a copy with `mark` appended to its ID.
-    func marked(_ mark: String) -> SourceItem? {
-        guard let instance = registration.instance else { return nil }
-        var marked = registration
-        marked.instance = InstanceAttributes(
-            service: instance.service, id: instance.id + mark, tags: instance.tags, status: instance.ownerStatus,
+    /// Returns a copy with another ID.
+    func replacing(id: String) -> SourceItem {
+        guard let instance = registration.instance else { return self }
+        var copy = registration
+        copy.instance = InstanceAttributes(
+            service: instance.service, id: id, tags: instance.tags, status: instance.ownerStatus,
             endpointType: instance.endpointType, endpoint: instance.endpoint, metadata: instance.metadata,
-            extra: instance.extra, origin: "")
-        return SourceItem(namespace: namespace, registration: marked.withHealth(instance.health))
+            extra: instance.extra, origin: "", beside: instance)
+        return SourceItem(namespace: namespace, registration: copy.withHealth(instance.health))
     }
 
     /// - Parameter registration: Must have an `instance`, or nothing is registered.
@@ -198,8 +201,14 @@ package struct SourceItem: Hashable, Sendable {
 struct SourceKey: Hashable, Comparable, Sendable {
     let namespace: Namespace
     let id: String
+    /// The `SourceReading.idSuffix` of a listed instance. Empty in the key of an entry.
+    var suffix: String = ""
+
+    /// The keys that the entry of a listed instance can have.
+    var short: SourceKey { SourceKey(namespace: namespace, id: id) }
+    var suffixed: SourceKey { SourceKey(namespace: namespace, id: id + suffix) }
 
     static func < (a: SourceKey, b: SourceKey) -> Bool {
-        a.namespace == b.namespace ? a.id < b.id : a.namespace < b.namespace
+        a.namespace == b.namespace ? (a.id, a.suffix) < (b.id, b.suffix) : a.namespace < b.namespace
     }
 }

@@ -317,8 +317,9 @@ package final class SourceFollower: Sendable {
             let changes = registry.catalogChanges
             if core.isUpToDate(changes, now: now) { return }
             let owned = registry.entries(ownedBy: rules.witness, of: rules.source) + replaced(core)
+            let drains: StickyIDs.Drains = rules.hasIDSuffixes ? StickyIDs.drains(in: registry) : [:]
             let difference = core.difference(
-                registry.layout, owned: owned, now: now, writesFullEntries: writer.takesSingleWrites
+                registry.layout, owned: owned, drains: drains, now: now, writesFullEntries: writer.takesSingleWrites
             ) { self.find($0) }
             if core.undoesOtherWriter(difference) {
                 self.core.withLock { $0.markListOutdated() }

@@ -31,6 +31,8 @@ package struct SourceRules: Sendable {
     /// Given the listing, returns a predicate for the client registrations that the source replaces. They are deleted
     /// after the source's own are written. Nil replaces nothing.
     package var replaces: (@Sendable (_ listed: [SourceItem]) -> @Sendable (InstanceAttributes) -> Bool)?
+    /// Whether the readings have a `SourceReading.idSuffix`, so that their IDs depend on the registry's content.
+    package var hasIDSuffixes: Bool = false
     /// The delay before retrying a registration that the store rejected.
     package var rejectionRetryDelay: Int64 = 600_000
     /// The maximum number of changes per batch. External stores accept only small transactions.

@@ -24,6 +24,7 @@ package struct KubernetesDiscovery: DiscoverySource {
             lease: Self.leaseMilliseconds)
         // Watches should miss nothing. An hourly list catches anything that an API server bug would hide.
         rules.relist = 3_600_000
+        rules.hasIDSuffixes = true
         let catalog = KubernetesFeed(configuration, clock: context.clock) { [view = context.view] in
             view.setKubernetesService($0.name, namespace: $0.namespace, exists: $1)
         }

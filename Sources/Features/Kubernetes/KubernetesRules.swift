@@ -169,7 +169,7 @@ struct KubernetesRules: Sendable {
         }
         reading.warnings = warnings.sorted()
         // Two services may have the same pods, and an address may be in two namespaces.
-        reading.mark = "-\(service.name).\(service.namespace)"
+        reading.idSuffix = "-\(service.name).\(service.namespace)"
         return reading
     }
 

@@ -52,6 +52,8 @@ package struct SourceContext: Sendable {
                 // older listing would undo the writes of the others.
                 rules.scope = .node
                 rules.sharesStore = true
+                // Another node may give an instance its other ID, and this node must follow soon.
+                if rules.hasIDSuffixes { rules.check = SourceFollower.memberPause }
             }
         }
         // Sources are configured on this machine, so they count as local clients.
