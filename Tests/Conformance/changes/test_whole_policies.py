@@ -55,7 +55,7 @@ class Merging(ChangeTest):
 
         first.start("--node", "n1", "--join", second.gossip)
         first.register("marker", "10.0.0.1:80", instance_id="marker")
-        wait_for(lambda: second.instance("marker") and policies(first) == policies(second), "the nodes agree")
+        wait_for(lambda: second.addresses("marker") and policies(first) == policies(second), "the nodes agree")
         self.assertEqual(policies(first), expected)
 
     def test_concurrent_writes_to_an_external_store(self):

@@ -42,6 +42,7 @@ class GossipTest(Directories, ServerTest):
         with socket.socket() as absent:
             absent.bind(("127.0.0.1", 0))
             node.start("--join", f"127.0.0.1:{absent.getsockname()[1]}", "--join-timeout", "7s")
+        node.table("members", "--declare-complete")
         self.check_restarted(node)
 
 
