@@ -25,6 +25,7 @@ package struct ConsulPart: Service, ServerPart {
         }
     }
 
+    /// Fits in the margin of the server's shutdown time.
     private static let announcementTime: Duration = .seconds(2)
 
     package let api: ConsulAPI
@@ -61,10 +62,9 @@ package struct ConsulPart: Service, ServerPart {
         }
         // The data directory already has the removals that peers sent, so only this process can still undo them.
         await api.recoverBeforeWrite()
-        await announceRestart()
+        // A server that stops because of an error counts as crashed.
+        if !Task.isCancelled { await announceRestart() }
     }
-
-    package var shutdownTime: Duration { Self.announcementTime }
 
     private func announceRestart() async {
         let failure: String? = await withTimeLimit(Self.announcementTime) {
