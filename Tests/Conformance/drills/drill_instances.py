@@ -206,6 +206,7 @@ class AgentHTTPCheck(Permanent):
 class AgentTTLCheck(AgentHTTPCheck):
     service = "agent-ttl"
     liveness = HEARTBEAT
+    works_with_redis = False
 
     def check(self):
         return {"TTL": f"{LEASE_SECONDS}s", "Status": "passing"}

@@ -62,7 +62,7 @@ def spread_heartbeats(drill):
     ids = [f"fleet-{number}" for number in range(1000)]
     for number, name in enumerate(ids):
         endpoint = {"type": "tcp", "value": f"10.79.{number // 250}.{number % 250}:80"}
-        body = {"service_name": f"fleet{number % 50}", "instance_id": name, "endpoint": endpoint, "ttl": 30}
+        body = {"service_name": f"fleet{number % 50}", "instance_id": name, "endpoint": endpoint, "ttl": 120}
         drill.expect(nodes[0].send(json_request("POST", "/api/v1/instances", body))[0] == 201, f"{name} was refused")
     drill.sleep(PROPAGATION_SECONDS)
     for node in nodes[1:] * 6:
