@@ -58,25 +58,27 @@ extension GossipService {
     var confirmationProblem: String? {
         let confirmation: DataConfirmation = replication.confirmation
         guard confirmation == .awaited || confirmation == .overdue, replication.notReady == nil else { return nil }
-        let cause: String =
-            !replication.status.peers.isEmpty
-            ? "this node has not synced with its peers yet"
-            : configuration.hasPeerDiscovery
-                ? "no other member has responded since startup"
-                : "no seed nodes are configured and no other member has responded since startup"
         let refused: String = completeness.has(.neverSynced) ? "backups and zone transfers" : "zone transfers"
         let effect: String =
             confirmation == .overdue
             ? "names registered on other nodes get NXDOMAIN"
             : "missing names get SERVFAIL, empty lists get 503, \(refused) are refused"
-        let remedy: String =
-            (view?.transport.wrongLabel ?? 0) > 0
-            ? "a node with a different --cluster-name was ignored, so use the same name on all nodes"
-            : configuration.hasPeerDiscovery
-                ? "check --join or --join-dir, and that the other nodes are running and reachable"
-                : "list all nodes in --join"
-        return "\(cause), so \(effect), and revocations of tokens may be unknown; \(remedy); if no peer has newer "
-            + "data, as in a new cluster, run 'regdns members --declare-complete'"
+        return "\(unconfirmedCause), so \(effect), and revocations of tokens may be unknown; \(unconfirmedRemedy); "
+            + "if no peer has newer data, as in a new cluster, run 'regdns members --declare-complete'"
+    }
+
+    private var unconfirmedCause: String {
+        guard replication.status.peers.isEmpty else { return "this node has not synced with its peers yet" }
+        let silence: String = "no other member has responded since startup"
+        return configuration.hasPeerDiscovery ? silence : "no seed nodes are configured and \(silence)"
+    }
+
+    private var unconfirmedRemedy: String {
+        if view?.transport.wrongLabel ?? 0 > 0 {
+            return "a node with a different --cluster-name was ignored, so use the same name on all nodes"
+        }
+        guard configuration.hasPeerDiscovery else { return "list all nodes in --join" }
+        return "check --join or --join-dir, and that the other nodes are running and reachable"
     }
 
     package var isolationReason: String? {
@@ -91,20 +93,21 @@ extension GossipService {
 
     /// Stops waiting for peers if the seeds name only this node. A name may not resolve yet when the node starts.
     private func checkSeeds() async {
-        guard configuration.hasPeerDiscovery, configuration.directory == nil, configuration.minPeers == 0 else {
-            return
-        }
+        guard configuration.hasPeerDiscovery, configuration.minPeers == 0 else { return }
         var interval: Duration = Self.pause
         while await !seedsNameOnlyThisNode() {
             guard replication.confirmation == .awaited, (try? await Task.sleep(for: interval)) != nil else { return }
             interval = min(interval * 2, Self.maxSeedCheckInterval)
         }
-        // The records of `--join-dns` will name the peers that join later.
-        if configuration.names.isEmpty { localTags.change { $0.lacksSeeds = true } }
+        // `--join-dns` and `--join-dir` will name the peers that join later.
+        if configuration.names.isEmpty, configuration.directory == nil { localTags.change { $0.lacksSeeds = true } }
         if files?.knowsPeers != true { replication.expectNoPeers(on: node) }
     }
 
     private func seedsNameOnlyThisNode() async -> Bool {
+        if let directory = configuration.directory.map({ MemberDirectory(path: $0, own: node.address) }) {
+            guard (try? directory.members(unixMilliseconds: clock.unixMilliseconds())) == [] else { return false }
+        }
         var found: [[GossipAddress]] = []
         for seed in configuration.seeds { found.append((try? await lookup.addresses(of: seed)) ?? []) }
         for name in configuration.names { found.append((try? await lookup.members(named: name)) ?? []) }

@@ -123,10 +123,20 @@ class NewNodeTest(NodesTest):
             wait_for(lambda text=text: text in problems(node) and text in node.log(), f"the node reports {text}")
 
     def test_nodes_without_other_seeds_deny_names(self):
-        for node in (self.node(1), self.node(2, "--join", "127.0.1.2", "--join-timeout", "200ms")):
+        seeds = [(), ("--join", "127.0.1.2"), ("--join-dir", self.directory())]
+        for number, flags in enumerate(seeds, 1):
+            node = self.node(number, *flags, "--join-timeout", "200ms")
             node.start()
             wait_for(lambda node=node: rcode(node, "db") == "NXDOMAIN", "the node denies a name")
             self.assertEqual(problems(node), "")
+
+    def test_a_node_waits_for_a_peer_in_the_shared_directory(self):
+        flags = ("--join-dir", self.directory(), "--join-timeout", "200ms")
+        self.node(1, *flags, "--cluster-name", "unreachable").start()
+        node = self.node(2, *flags)
+        node.start()
+        wait_for(lambda: "--declare-complete" in problems(node), "the node reports that it is alone")
+        self.assertEqual(rcode(node, "db"), "SERVFAIL")
 
 
 class RestartTest(NodesTest):
