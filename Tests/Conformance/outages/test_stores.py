@@ -99,6 +99,24 @@ class OutageCases:
         recovering.status = 500
         self.expect("web", good.host)
 
+    def test_other_nodes_follow_agent_services_whose_checks_they_can_run(self):
+        good, dying, guarded = (self.backend(f"10.77.0.{number}") for number in (2, 3, 4))
+        for name, backend in ("web", good), ("web", dying), ("guarded", guarded):
+            check = {"HTTP": f"http://{backend.endpoint}/", "Interval": "1s"}
+            service = {"Name": name, "ID": backend.host, "Address": backend.host, "Check": check}
+            self.nodes[0].call("PUT", "/v1/agent/service/register", service)
+        self.expect("web", good.host, dying.host)
+        self.expect("guarded", guarded.host)
+        with self.hung_store():
+            # To the second node, this looks like a health route that admits only the service's agent.
+            guarded.status = 403
+            dying.stop()
+            self.expect("web", good.host)
+            self.expect("guarded", nodes=self.nodes[:1])
+            good.status = 500
+            wait_for(lambda: good.host not in self.nodes[1].addresses("web"), "a check that had passed fails")
+            self.assertEqual(self.nodes[1].addresses("guarded"), [guarded.host])
+
     def listed(self, node):
         """Returns the healthy instances of `web` according to three APIs."""
         eureka = node.call("GET", "/eureka/apps", headers={"Accept": "application/json"})["applications"]["application"]

@@ -136,11 +136,19 @@ final class AgentChecks: Sendable {
     ) -> RunningChecks.Definition? {
         guard let probe = ProbeDefinition(check) else { return nil }
         let isLocal = probe.needsLocalRegistrant && changes.registrants.isLocal(check, of: subject, in: namespace)
-        let initial = CheckResult(
-            id: check.id, type: check.type, state: check.state, output: check.output, since: 0,
-            isPending: check.status == .critical && check.output.isEmpty)
-        return RunningChecks.Definition(
-            probe.target(at: subject.address, hasLocalRegistrant: isLocal), initial: initial)
+        return check.running(at: probe.target(at: subject.address, hasLocalRegistrant: isLocal))
+    }
+
+    /// Returns the active checks of a service, unless it belongs to the agent `node`.
+    static func definitions(of entry: Entry, unlessOn node: String) -> [RunningChecks.Definition] {
+        guard ServiceRecord.hasActiveChecks(entry), ServiceRecord.node(of: entry) != node,
+            let record = ServiceRecord(consul: entry)
+        else { return [] }
+        return record.checks.compactMap { check in
+            ProbeDefinition(check).map {
+                check.running(at: $0.target(at: record.effectiveAddress, hasLocalRegistrant: false))
+            }
+        }
     }
 
     /// Restores the last outcome of a TTL check if a merge has made its status contradict its heartbeat entry. Returns
@@ -161,6 +169,15 @@ final class AgentChecks: Sendable {
         running.remove(key.group)
         state.probeCount -= old.probeCount
         if !old.statuses.isEmpty { inventory.markChanged(inventory.localServices(in: key.namespace)) }
+    }
+}
+
+extension Check {
+    fileprivate func running(at target: ProbeTarget) -> RunningChecks.Definition {
+        let initial = CheckResult(
+            id: id, type: type, state: state, output: output, since: 0,
+            isPending: status == .critical && output.isEmpty)
+        return RunningChecks.Definition(target, initial: initial)
     }
 }
 

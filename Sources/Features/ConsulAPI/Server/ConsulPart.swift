@@ -7,6 +7,7 @@ package import Metrics
 package import RegistryStore
 package import ServerRuntime
 import ServiceLifecycle
+import Synchronization
 
 /// The Consul API and its background work: running health checks and tracking their status.
 package struct ConsulPart: Service, ServerPart {
@@ -49,6 +50,7 @@ package struct ConsulPart: Service, ServerPart {
             supportsConditionalWrites: configuration.supportsConditionalWrites, checkSigner: health.signer,
             running: health.checks, membership: health.membership,
             consistentReads: consistentReads, memory: context.memory, cache: cache, roundTrips: roundTrips)
+        health.agentChecks.withLock { $0 = { AgentChecks.definitions(of: $0, unlessOn: configuration.agent.node) } }
     }
 
     package func run() async throws {
@@ -67,18 +69,22 @@ package struct ConsulPart: Service, ServerPart {
     }
 
     private func announceRestart() async {
-        let failure: String? = await withTimeLimit(Self.announcementTime) {
+        let result: Result<Void, APIError>? = await withTimeLimit(Self.announcementTime) {
             do throws(APIError) {
-                try await api.announceRestart(localOnes: MachineAddresses.localOnes)
-                return ""
+                return .success(try await api.announceRestart(localOnes: MachineAddresses.localOnes))
             } catch {
-                return error.detail
+                return .failure(error)
             }
         }
-        guard failure != "" else { return }
+        let reason: String
+        switch result {
+        case .success: return
+        case .failure(let error): reason = error.detail
+        case nil: reason = "the store did not respond"
+        }
         logger.warning(
             "failed to announce the restart; this agent's services are critical until it returns",
-            metadata: ["reason": "\(failure ?? "the store did not respond")"])
+            metadata: ["reason": "\(reason)"])
     }
 
     package func metrics() -> [MetricFamily] {

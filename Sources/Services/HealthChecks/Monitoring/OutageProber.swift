@@ -1,9 +1,11 @@
 import RegistryStore
+import Synchronization
 
 /// Keeps the health in this node's responses current while its external store is down or refuses writes.
 ///
 /// It shows the results of this node's own checks, and probes the instances of other nodes too. No other node can
-/// confirm a failure, so silence counts only with evidence that this node's network is not the cause.
+/// confirm a failure, so silence counts only with evidence that this node's network is not the cause. An agent's checks
+/// may be meant to pass only from its own machine, so their failures always need that evidence.
 struct OutageProber {
     private static let stepMilliseconds: Int64 = 500
     /// A shorter outage is not worth every node probing every instance.
@@ -103,7 +105,7 @@ struct OutageProber {
         var entries: [EntryKey: Entry] = [:]
         for namespace in registry.namespaces() where isProbing && namespace.kind == .registrations {
             await registry.scan(namespace) { chunk in
-                for entry in chunk where planner.isMovable(entry) && entry.health?.node != planner.view.localNode {
+                for entry in chunk where Self.mayHaveRemoteProbes(entry, planner) {
                     entries[EntryKey(namespace, entry.key)] = entry
                 }
             }
@@ -113,16 +115,32 @@ struct OutageProber {
         probed = entries
     }
 
+    private static func mayHaveRemoteProbes(_ entry: Entry, _ planner: HealthPlanner) -> Bool {
+        isCheckedByAgent(entry) || planner.isMovable(entry) && entry.health?.node != planner.view.localNode
+    }
+
+    private static func isCheckedByAgent(_ entry: Entry) -> Bool {
+        entry.health.map { $0.checks.isEmpty && !$0.results.isEmpty } ?? false
+    }
+
     private mutating func probe(_ entry: Entry, at key: EntryKey, _ planner: HealthPlanner, now: Moment) {
         guard let registration = entry.registration, let health = entry.health else { return }
-        let definitions = health.checks.filter(\.isActive).map { check in
-            var target = ProbeTarget(check, of: registration, hasLocalRegistrant: false)
+        let isOfAgent: Bool = Self.isCheckedByAgent(entry)
+        let stored: [RunningChecks.Definition] =
+            isOfAgent
+            ? service.agentChecks.withLock { $0 }?(entry) ?? []
+            : health.checks.filter(\.isActive).map { check in
+                RunningChecks.Definition(
+                    ProbeTarget(check, of: registration, hasLocalRegistrant: false),
+                    initial: health.result(of: check) ?? .pending(check, since: now.unix))
+            }
+        let definitions = stored.filter { !$0.target.needsLocalRegistrant }.map { definition in
+            var target: ProbeTarget = definition.target
             target.reportsHistory = true
-            if !planner.isHome(of: health) {
+            if isOfAgent || !planner.isHome(of: health) {
                 target.localBridges = bridges.networks(of: target.host, now: now.monotonic)
             }
-            return RunningChecks.Definition(
-                target, initial: health.result(of: check) ?? .pending(check, since: now.unix))
+            return RunningChecks.Definition(target, initial: definition.initial)
         }
         // A result that the runner has stored since is newer than this node's.
         let generation: [Int64] = [entry.createRevision] + health.results.map(\.since)
@@ -137,12 +155,13 @@ struct OutageProber {
         for (entry, checks) in statuses {
             let news = checks.filter { status in
                 guard Self.contradicts(status.result, entry) else { return false }
+                let hasReached: Bool = status.history.hasPassed || reached.contains(name(of: entry))
                 return switch status.result.failure {
-                case nil, .response: true
+                case nil: true
                 case .blocked: false
-                case .silence:
-                    status.result.output.hasSuffix(ProbeOutcome.refusal) || status.history.hasPassed
-                        || reached.contains(name(of: entry))
+                case _ where Self.isCheckedByAgent(entry): hasReached
+                case .response: true
+                case .silence: hasReached || status.result.output.hasSuffix(ProbeOutcome.refusal)
                 }
             }
             guard !news.isEmpty, let id = entry.indexedID else { continue }

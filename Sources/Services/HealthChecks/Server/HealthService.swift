@@ -4,7 +4,7 @@ package import Metrics
 package import RegistryStore
 package import ServerRuntime
 import ServiceLifecycle
-import Synchronization
+package import Synchronization
 
 /// The server part that runs the checks of all instances that have `health.checks`, and applies drains to all
 /// instances.
@@ -13,6 +13,8 @@ import Synchronization
 package final class HealthService: Service, ServerPart {
     /// Returns a signature that only this machine can make.
     package typealias Signer = @Sendable ([UInt8]) -> String
+    /// Returns the active checks that an API stores in its own format, and runs only on the node that received them.
+    package typealias AgentChecks = @Sendable (Entry) -> [RunningChecks.Definition]
 
     /// Runs the checks of the whole server, including those of the Consul API and of containers.
     package let checks: RunningChecks
@@ -34,6 +36,8 @@ package final class HealthService: Service, ServerPart {
     /// See `InstanceHealth.BridgeHost.machine`.
     let machine: String?
     let unstoredResults: UnstoredResults
+    /// Lets this node probe the services of other agents during a store outage.
+    package let agentChecks: Mutex<AgentChecks?> = Mutex(nil)
     private let bridges: Mutex<ContainerBridges>
     private let defaultTTL: UInt32
     /// Whether this node cannot hold all entries. It still receives health records and changes to those that it has.
