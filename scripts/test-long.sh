@@ -21,7 +21,8 @@ export REGDNS_FRESH_SEEDS=1 INCREMENTAL= SILENT_SECONDS=$((60 * run_minutes))
 # Each stage builds what it needs, so that any of them can run alone.
 with_tests=(bash -c 'scripts/build.sh --build-tests && exec "$@"' with_tests)
 with_releases=(bash -c 'REGDNS_OLD=$(scripts/old-release.sh 05b2778) && REGDNS_RECENT=$(scripts/old-release.sh 411651c) &&
-    REGDNS_LATEST=$(scripts/old-release.sh 3890c1c) && export REGDNS_OLD REGDNS_RECENT REGDNS_LATEST && exec "$@"' with_releases)
+    REGDNS_LATEST=$(scripts/old-release.sh 3890c1c) && REGDNS_PREVIOUS=$(scripts/old-release.sh d3ba112) &&
+    export REGDNS_OLD REGDNS_RECENT REGDNS_LATEST REGDNS_PREVIOUS && exec "$@"' with_releases)
 release=(env CONFIGURATION=release)
 store_tests='SoakTests|MergeTests|TombstoneTests|BatchTests|CrashTests|DamageTests'
 

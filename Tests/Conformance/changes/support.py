@@ -96,8 +96,8 @@ class ChangeTest(ServerTest):
         node = self.server("--auth", "jwt", "--jwt-secret-file", secret, *flags)
         return node, lambda *arguments: {"Authorization": "Bearer " + token(secret, *arguments)}
 
-    def released(self):
-        """Returns a context in which servers start with the binary of 0.3.0."""
-        if "REGDNS_LATEST" not in os.environ:
-            self.skipTest("REGDNS_LATEST does not name the binary of 3890c1c")
-        return mock.patch.dict(os.environ, REGDNS=os.environ["REGDNS_LATEST"])
+    def released(self, variable="REGDNS_LATEST"):
+        """Returns a context in which servers start with the binary that `variable` names, by default that of 0.3.0."""
+        if variable not in os.environ:
+            self.skipTest(f"{variable} does not name the binary of a release")
+        return mock.patch.dict(os.environ, REGDNS=os.environ[variable])

@@ -123,7 +123,7 @@ class SharedPods(PodTest):
 class Upgrades(PodTest):
     def test_ids_and_drains_survive(self):
         self.select("web", 1, 2, 3)
-        with self.released():
+        with self.released("REGDNS_PREVIOUS"):
             node = self.server(*self.flags, persistent=True)
         self.expect(node, "web", 1, 2, 3)
         output(node, "drain", "web/u1-80")
@@ -144,7 +144,7 @@ class Upgrades(PodTest):
 
     def test_a_drain_that_has_moved_returns(self):
         self.select("web", 1, 2)
-        with self.released():
+        with self.released("REGDNS_PREVIOUS"):
             node = self.server(*self.flags, persistent=True)
         self.expect(node, "web", 1, 2)
         output(node, "drain", "web/u1-80")
@@ -158,7 +158,7 @@ class Upgrades(PodTest):
     def check_older_writer(self, old_name, new_name):
         flags = [*self.flags, "--gossip", "127.0.0.1:0", "--gossip-profile", "local"]
         self.select("web", 1)
-        with self.released():
+        with self.released("REGDNS_PREVIOUS"):
             old = self.server(*flags, node=old_name)
         new = self.server(*flags, "--join", old.gossip, node=new_name)
         self.select("api", 2)
@@ -185,7 +185,7 @@ class Upgrades(PodTest):
         self.select("web", 1)
         new = self.server(*flags, node="n1")
         self.expect(new, "web", 1)
-        with self.released():
+        with self.released("REGDNS_PREVIOUS"):
             old = self.server(*flags, node="n2")
         self.select("web", 1, 2)
         for node in (old, new):
