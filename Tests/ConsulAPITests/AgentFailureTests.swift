@@ -84,6 +84,20 @@ struct AgentFailureTests {
         #expect(["web", "near", "plain"].map { peer.entry("n1:\($0)")?.isAnswered } == [true, true, true])
     }
 
+    @Test("A node that hears of a restart only after it has marked the services clears the marks")
+    mutating func lateRestart() async throws {
+        try await register(Self.checked, #"{"Name":"plain"}"#)
+        try await agent.api.announceRestart { _ in [] }
+        try await peerSees(.failed)
+        try await peerSees(.failed, after: 8_000)
+        #expect(peer.entry()?.isAnswered == false)
+        try peer.merge(from: agent)
+        try await peerSees(.failed)
+        #expect(["web", "plain"].map { peer.entry("n1:\($0)")?.isAnswered } == [true, false])
+        try await peerSees(.failed, after: RestartRecord.holdMilliseconds - 8_000)
+        #expect(peer.entry()?.isAnswered == false)
+    }
+
     @Test("An agent that has returned is no longer restarting", arguments: [MemberList.State.failed, .left])
     mutating func goneAfterRestart(state: MemberList.State) async throws {
         try await announceRestart()

@@ -25,6 +25,8 @@ struct AgentFailures {
         var dueAt: Int64?
         /// Whether the agent may be returning, so that its own writes should decide about the marks.
         var mayBeReturning: Bool = false
+        /// Whether it had a `RestartRecord`, which a network partition can delay until after its services are marked.
+        var isRestarting: Bool = false
     }
 
     private let changes: ConsulChanges
@@ -45,7 +47,10 @@ struct AgentFailures {
     /// handled again by the next call.
     mutating func step() async throws(APIError) {
         let (now, current) = (changes.clock.unixMilliseconds(), membership.generation)
-        let changed = inventory.takeChangedRemote()
+        var changed = inventory.takeChangedRemote()
+        for (name, node) in nodes where node.status.isGone && node.status != .absent && !node.isRestarting {
+            if RestartRecord(of: name, in: changes.registry) != nil { changed[name] = inventory.records(ofNode: name) }
+        }
         var names = Array(changed.keys)
         if current != generation || dueAt ?? .max <= now {
             names = inventory.remoteNodes
@@ -76,7 +81,8 @@ struct AgentFailures {
                 default: break
                 }
             }
-            let restart: RestartRecord? = keys.isEmpty ? nil : RestartRecord(of: name, in: changes.registry)
+            let restart: RestartRecord? = RestartRecord(of: name, in: changes.registry)
+            node.isRestarting = restart != nil
             do throws(APIError) {
                 for key in keys {
                     let time = try await handle(key, ofNode: name, node, restart, now: now)
@@ -119,11 +125,13 @@ struct AgentFailures {
         }
         guard node.isSuccessor, isOfAgent || !key.isNode else { return nil }
         let restart: RestartRecord? = restart?.covers(entry) == true ? restart : nil
+        // The agent's clock may be ahead.
+        let holdEnd: Int64 = min(restart?.holdsUntil ?? now, (node.goneSince ?? now) + RestartRecord.holdMilliseconds)
+        if now < holdEnd, !key.isNode {
+            if failedSince != nil { try await mark(key, failedSince: nil) }
+            return holdEnd
+        }
         if failedSince == nil, !key.isNode {
-            // The agent's clock may be ahead.
-            let holdEnd: Int64 = min(
-                restart?.holdsUntil ?? now, (node.goneSince ?? now) + RestartRecord.holdMilliseconds)
-            if now < holdEnd { return holdEnd }
             if node.mayBeReturning { return now + Self.returnMilliseconds }
             try await mark(key, failedSince: now)
         }
