@@ -117,8 +117,8 @@ extension GossipService {
     private func isOwn(_ address: GossipAddress) -> Bool {
         let bound = node.bound
         if address == node.address || address == bound { return true }
-        // `localhost` resolves to the loopback addresses of both families.
-        return address.port == bound.port && Exposure.isLoopback(address)
-            && (bound.ip.allSatisfy { $0 == 0 } || bound.ip.count != address.ip.count)
+        // A machine's name can resolve to any of its addresses, in both families.
+        return address.port == bound.port && (bound.ip.allSatisfy { $0 == 0 } || bound.ip.count != address.ip.count)
+            && (Exposure.isLoopback(address) || address.isOfInterface)
     }
 }

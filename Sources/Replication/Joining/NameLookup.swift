@@ -26,9 +26,14 @@ package struct NameLookup: Sendable {
         NameLookup(
             services: { try await SeedResolver(servers: servers()).services($0) },
             addresses: { host in
-                var found = try await SeedResolver(servers: servers()).addresses(host)
-                for own in await resolved(host) where !found.contains(own) { found.append(own) }
-                return found
+                let system: [[UInt8]] = await resolved(host)
+                do {
+                    let found = try await SeedResolver(servers: servers()).addresses(host)
+                    return found + system.filter { !found.contains($0) }
+                } catch _ where !system.isEmpty {
+                    // The hosts file or a search domain has the name.
+                    return system
+                }
             })
     }
 

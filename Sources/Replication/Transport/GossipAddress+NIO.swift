@@ -27,6 +27,11 @@ extension GossipAddress {
     /// The socket address in its own family, for dialling.
     var socketAddress: SocketAddress? { socketAddress(isIPv6: ip.count == 16) }
 
+    /// Whether one of this machine's network interfaces has the IP address.
+    package var isOfInterface: Bool {
+        ((try? System.enumerateDevices()) ?? []).contains { $0.address.flatMap(GossipAddress.init)?.ip == ip }
+    }
+
     var isAny: Bool { ip.allSatisfy { $0 == 0 } }
 
     func with(port: UInt16) -> GossipAddress { GossipAddress(ip: ip, port: port) ?? self }
