@@ -91,6 +91,34 @@ class NewNodeTest(NodesTest):
         self.assertEqual(node.call("POST", "/v3/kv/range", everything)["count"], "1")
         self.assertEqual(node.request("GET", "/v2/keys/a")[0], 200)
 
+    def test_transactions_that_only_read_and_find_nothing_fail(self):
+        node = self.node(1, *ALONE, "--etcd", "127.0.1.1:2379").start()
+        reads = [[{"KV": {"Verb": verb, "Key": "a"}}] for verb in ("get", "get-tree")]
+        self.assertEqual([node.request("PUT", "/v1/txn", body)[0] for body in reads], [503, 503])
+        node.call("PUT", "/v1/txn", [{"KV": {"Verb": "set", "Key": "a"}}, {"KV": {"Verb": "get-tree", "Key": "b"}}])
+        self.assertEqual([node.request("PUT", "/v1/txn", body)[0] for body in reads], [200, 200])
+        node.http = node.etcd
+        get, other = ({"request_range": {"key": encoded(key)}} for key in ("/a", "/b"))
+        self.assertEqual(node.request("POST", "/v3/kv/txn", {"success": [get]})[0], 503)
+        node.call("POST", "/v3/kv/txn", {"success": [other, {"request_put": {"key": encoded("/a")}}]})
+        node.call("POST", "/v3/kv/txn", {"success": [get]})
+
+    def test_a_command_states_the_reason_once(self):
+        node = self.node(1, *ALONE).start()
+        command = [os.environ["REGDNS"], "kv", "get", "a", "--server", f"http://{node.http}"]
+        result = subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
+        self.assertEqual(result.stderr.count("never synced"), 1, result.stderr)
+
+    def test_a_seed_can_be_a_name_in_the_hosts_file_with_several_of_the_machines_addresses(self):
+        # The namespace has no name server, so every DNS query fails.
+        hosts = self.directory() / "hosts"
+        hosts.write_text("10.77.0.1 me.test\nfd77::1 me.test\n")
+        subprocess.run(["ip", "address", "add", "fd77::1", "dev", "lo"], check=True, timeout=60)
+        subprocess.run(["mount", "--bind", hosts, "/etc/hosts"], check=True, timeout=60)
+        self.addCleanup(subprocess.run, ["umount", "/etc/hosts"], check=True, timeout=60)
+        node = self.server("--gossip", "10.77.0.1:7946", "--insecure", "--join", "me.test", "--join-timeout", "200ms")
+        wait_for(lambda: node.request("GET", "/api/v1/services")[0] == 200, "the node expects no peers")
+
     def test_commands_that_write_work_as_usual(self):
         node, other = self.node(1, *ALONE).start(), self.server()
         other.register("db", "10.0.0.2:80", lease="never")

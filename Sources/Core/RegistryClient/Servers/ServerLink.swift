@@ -193,7 +193,7 @@ package struct ServerLink: Sendable {
     private static func line(_ reply: HTTPReply) -> String? {
         let type = reply.headers.first(name: "Content-Type")?.lowercased()
         guard type?.hasPrefix("text/plain") == true else { return nil }
-        let text = String(decoding: reply.body.prefix(200), as: UTF8.self).drop { $0.isWhitespace }
+        let text = String(decoding: reply.body.prefix(500), as: UTF8.self).drop { $0.isWhitespace }
         let line = text.prefix { !$0.isNewline }
         return line.isEmpty || text[line.endIndex...].contains { !$0.isWhitespace } ? nil : String(line)
     }

@@ -8,6 +8,8 @@ extension KeyValues {
     private struct Outcome {
         var results: [KeyRecord] = []
         var errors: [JSONValue] = []
+        /// Whether an operation ran and returned no key.
+        var hasMiss: Bool = false
     }
 
     /// The approximate size of a result without its key and value.
@@ -35,6 +37,10 @@ extension KeyValues {
         if hasRemoteStore, !request.has("stale"), try await !confirm(transaction.requirements) {
             transaction = KeyTransaction(self, tenant: request.namespace, snapshot: registry.snapshot())
             outcome = try Self.run(operations, in: &transaction)
+        }
+        let completeness: Completeness = registry.completeness
+        if outcome.hasMiss, let gap = completeness.missingEntries ?? completeness.missingConfirmation {
+            throw APIError(gap)
         }
         let metadata: [(String, JSONValue)] = [
             ("Index", .number("0")), ("LastContact", .number("0")), ("KnownLeader", .bool(true)),
@@ -66,7 +72,9 @@ extension KeyValues {
                 let results = try operation.run(in: &transaction)
                 size += results.reduce(0) { $0 + resultOverhead + $1.name.count + $1.value.count / 3 * 4 }
                 outcome.results += results
+                if results.isEmpty { outcome.hasMiss = true }
             } catch {
+                outcome.hasMiss = true
                 outcome.errors.append(failure(error, at: position))
             }
             try ResponseLimit.check(size)

@@ -60,6 +60,7 @@ struct CompletenessGate: Sendable {
     ]
     private static let healthCheck = "/grpc.health.v1.Health/Check"
     private static let range = "/etcdserverpb.KV/Range"
+    private static let transaction = "/etcdserverpb.KV/Txn"
     private static let keepAlive = "/etcdserverpb.Lease/LeaseKeepAlive"
     private static let deletes: Set = ["/etcdserverpb.KV/DeleteRange", "/etcdserverpb.Lease/LeaseRevoke"]
     /// The methods that can work with part of the data. Every other one counts as a list.
@@ -134,7 +135,8 @@ struct CompletenessGate: Sendable {
     ) throws(GRPCStatus) -> GRPCResponse {
         if let status = refusal(of: path) { throw status }
         let missing: Completeness.Gap? = completeness.missingEntries
-        guard let gap = missing ?? (path == Self.range ? completeness.missingConfirmation : nil), !isProxy else {
+        let mayRead: Bool = path == Self.range || path == Self.transaction
+        guard let gap = missing ?? (mayRead ? completeness.missingConfirmation : nil), !isProxy else {
             return try begin()
         }
         let refusal = Self.status(gap)
@@ -150,11 +152,21 @@ struct CompletenessGate: Sendable {
             do throws(GRPCStatus) {
                 response = try await result.get().bytes()
             } catch {
-                throw error.code == .notFound ? refusal : error
+                throw error.code == .notFound && missing != nil ? refusal : error
             }
-            if path == Self.range, (try Messages.read(response) as EtcdRangeResponse).count == 0 { throw refusal }
+            if mayRead, try Self.findsNothing(response, at: path) { throw refusal }
             return response
         }
+    }
+
+    /// Whether a response only has ranges, one of which is empty.
+    private static func findsNothing(_ response: ByteBuffer, at path: String) throws(GRPCStatus) -> Bool {
+        guard path == transaction else { return (try Messages.read(response) as EtcdRangeResponse).count == 0 }
+        let operations: [EtcdResponseOp] = (try Messages.read(response) as EtcdTxnResponse).responses
+        let counts: [Int64] = operations.compactMap {
+            if case .responseRange(let range)? = $0.response { range.count } else { nil }
+        }
+        return counts.count == operations.count && counts.contains(0)
     }
 
     /// Ends a watch at its next message once entries are missing, and a keep-alive stream before it reports a lease as
