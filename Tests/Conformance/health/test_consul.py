@@ -2,8 +2,13 @@
 
 import socket
 
-from servers import wait_for
+from servers import enter_private_network, wait_for
 from support import HealthTest
+
+
+def setUpModule():
+    # An agent restarts on the same port, which the connections of other test files could take meanwhile.
+    enter_private_network()
 
 
 def register(server, name, **fields):
