@@ -66,11 +66,15 @@ package struct ExternalStoreStatus: Sendable {
     package var stillRenews: Bool
     /// See `Completeness.Gap.expiredEntries`.
     package var lacksExpiredEntries: Bool
+    /// How the store is losing data, with the remedy.
+    package var dataLoss: String?
+    /// A setting of the store under which it can lose data, with the remedy.
+    package var warning: String?
 
     package init(
         phase: String, endpoint: String, hasContent: Bool, staleSeconds: Double? = nil, problem: String? = nil,
         revision: Int64 = 0, lacksRoom: Bool = false, writeProblem: String? = nil, stillRenews: Bool = false,
-        lacksExpiredEntries: Bool = false
+        lacksExpiredEntries: Bool = false, dataLoss: String? = nil, warning: String? = nil
     ) {
         self.phase = phase
         self.endpoint = endpoint
@@ -82,6 +86,8 @@ package struct ExternalStoreStatus: Sendable {
         self.writeProblem = writeProblem
         self.stillRenews = stillRenews
         self.lacksExpiredEntries = lacksExpiredEntries
+        self.dataLoss = dataLoss
+        self.warning = warning
     }
 }
 

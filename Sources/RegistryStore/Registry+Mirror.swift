@@ -72,22 +72,33 @@ extension Registry {
     /// Returns whether any key in the mirror uses the lease.
     package func hasLease(_ id: LeaseID) -> Bool { locked { $0.core.leases.slot(of: id) != nil } }
 
+    /// Returns the deadline that the external store has reported for a lease, in Unix milliseconds, or 0 if there is
+    /// none. Renewals through other nodes may have moved it.
+    package func knownDeadline(of id: LeaseID) -> Int64 {
+        locked { state in state.core.leases.slot(of: id).flatMap(state.core.leases.reportedDeadline) ?? 0 }
+    }
+
+    /// Returns the lease that `mirror` would report as expired for the removal of these entries, if there is one.
+    package func leaseEnded(byRemoving entries: [Entry]) -> LeaseID? {
+        locked { state in state.core.endedLeases(removing: entries, now: clock.now).first.map(state.core.leases.id) }
+    }
+
     /// Returns the writes that `intents` would cause, without changing anything. Throws the same errors as the built-in
     /// store would.
     package func plan(_ intents: [Intent]) throws(RegistryError) -> [PlannedWrite] {
         try locked { (state) throws(RegistryError) in
             let plan = try state.core.dryRun(intents, isOperatorRestore: OperatorRestore.isActive, now: clock.now)
-            for case .delete(let entry, _) in plan where isMirror {
-                for observer in state.observers { observer.registryWillDelete(entry) }
-                state.recorders.expect(.delete(entry))
-            }
-            for case .deleteRange(_, _, _, let entries) in plan where isMirror {
-                for entry in entries { state.recorders.expect(.delete(entry)) }
-            }
-            for case .put(_, _, let lease, _, let planned, _) in plan where isMirror {
-                state.recorders.expect(.put(planned, lease))
-            }
+            if isMirror { state.core.expect(plan.flatMap(\.expectedWrites), now: clock.monotonicMilliseconds()) }
             return plan
         }
     }
+
+    /// Announces writes that reach the external store without `plan`.
+    package func expect(_ writes: [ExpectedWrite]) {
+        guard !writes.isEmpty else { return }
+        locked { $0.core.expect(writes, now: clock.monotonicMilliseconds()) }
+    }
+
+    /// The number of this node's writes that it could not recognize, because too many were on their way.
+    package var unrecognizedWriteCount: Int { locked { $0.core.expectedWrites.droppedCount } }
 }

@@ -19,8 +19,6 @@ package protocol RegistryObserver: AnyObject, Sendable {
     func registryDidRestamp(_ changes: [Change])
     /// Takes entries whose leases this node has started or stopped to preserve. That is not a change of the store.
     func registryDidMark(_ entries: [Entry], preserved isPreserved: Bool)
-    /// Called in a mirror before this node asks the external store to delete an entry, which may then fail.
-    func registryWillDelete(_ entry: Entry)
 }
 
 extension RegistryObserver {
@@ -28,7 +26,6 @@ extension RegistryObserver {
     package func finishLongBatch() {}
     package func registryDidRestamp(_ changes: [Change]) {}
     package func registryDidMark(_ entries: [Entry], preserved isPreserved: Bool) {}
-    package func registryWillDelete(_ entry: Entry) {}
 }
 
 /// The thread-safe store behind all APIs. Writes are serialized.

@@ -72,6 +72,30 @@ struct DownServiceTests {
         }
     }
 
+    @Test(
+        "A mirror withdraws the record of an expiry only if it has evidence of a delete",
+        arguments: [
+            (RemovalCause.deleted, DownService.Cause.expired, true), (.missed, .expired, false),
+            (.unknown, .expired, false), (.deleted, .lost, false), (.deleted, .crashed, false),
+        ])
+    func withdrawal(seen: RemovalCause, recorded: DownService.Cause, isWithdrawn: Bool) throws {
+        let peer = try node()
+        let instance = try peer.register()
+        let mirror = Registry(layout: peer.registry.layout, node: "m", origin: 2, isMirror: true)
+        let value = MirroredValue(
+            key: instance.key, value: peer.registry.value(of: instance), lease: LeaseID(1), createRevision: 1,
+            modRevision: 1, putCount: 1)
+        mirror.mirror([.put(value)], revision: 1)
+        var tracker = DownServiceTracker(origin: 2, isMirror: true, maxPending: 10)
+        let now = clock.registryClock.now
+        for change in mirror.mirror([.delete(key: instance.key, cause: seen)], revision: 2).receipt.changes {
+            tracker.take(change, now: now)
+        }
+        let record = try #require(DownService(losing: instance, cause: recorded, at: now.unix))
+        tracker.take(try #require(peer.registry.apply([record.put]).changes.first), now: now)
+        #expect(tracker.takeDue(limit: 10, now: now).outdated.isEmpty != isWithdrawn)
+    }
+
     @Test("A record lasts 24 hours, takes none of the clients' memory, and does not count as an expiration")
     func retention() async throws {
         let node = try node()

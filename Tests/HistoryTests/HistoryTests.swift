@@ -150,19 +150,4 @@ struct HistoryTests {
             #expect(fixture.history.log.suppressedCount == suppressed)
         }
     }
-
-    @Test("A change from an external store belongs to a request only while that waits for it")
-    func expectedWrites() throws {
-        let fixture = try HistoryFixture()
-        let puts = try fixture.registry.apply([fixture.put("web", "a"), fixture.put("web", "b")]).changes
-        let delete = try fixture.registry.apply([fixture.delete("web", "a")]).changes[0]
-        let author = WriteAuthor(api: "http", client: nil)
-        var expected = ExpectedWrites(maxCount: 1)
-        let writes = puts.compactMap(\.current).map(ExpectedWrite.delete)
-        #expect(writes.map { expected.add($0, by: author, now: 0) } == [true, false])
-        var late = expected
-        #expect([puts[0], delete, delete].map { expected.take($0, now: 0) != nil } == [false, true, false])
-        author.finish()
-        #expect(late.take(delete, now: 0) == nil)
-    }
 }

@@ -94,19 +94,23 @@ struct MirrorTests {
         #expect(registry.inconsistency == nil)
     }
 
-    @Test("Late removals count as expiries only while the store works through a backlog of them")
-    func expiryBacklog() {
+    @Test("A registration's lease has the length in its ID at once, and another client's does not")
+    func ownLeaseLength() throws {
         let registry = make()
-        let numbers: ClosedRange<Int64> = 1...5
-        registry.mirror(numbers.map { put("k\($0)", "x", at: $0, lease: $0) }, revision: 5, restarts: true)
-        for number in numbers {
-            registry.setMirroredLease(LeaseID(number), lengthMilliseconds: 9_000, remainingMilliseconds: 1_000)
+        let registration = Registration(
+            host: ServiceHost(text: "10.0.0.1"), port: 80,
+            instance: InstanceAttributes(service: "web", id: "a", endpointType: "tcp", endpoint: "10.0.0.1:80"))
+        let values = [("web/a", SkyDNSMessage.encode(registration)), ("web/b", Array(#"{"host":"10.0.0.2"}"#.utf8))]
+        for (number, (path, bytes)) in zip(Int64(1)..., values) {
+            var value = MirroredValue(
+                key: key(path), value: bytes, lease: LeaseID(number), createRevision: number, modRevision: number,
+                putCount: 1)
+            value.ownLeaseMilliseconds = 30_000
+            registry.mirror([.put(value)], revision: number)
         }
-        let kinds = numbers.map { number in
-            clock.advance(milliseconds: number == 5 ? 4_000 : 2_000)
-            return registry.mirror([.delete(key: key("k\(number)"))], revision: 5 + number).receipt.changes.first?.kind
-        }
-        #expect(kinds == [.expiry, .expiry, .expiry, .expiry, .delete])
+        #expect([bound(registry, "web/a"), bound(registry, "web/b")] == [15_000, 1_000])
+        #expect(registry.lease(LeaseID(1))?.lengthMilliseconds == 30_000)
+        #expect(registry.knownDeadline(of: LeaseID(1)) == 0)
     }
 
     @Test("Mirrored leases limit TTLs, never expire locally and are released with their last key")
@@ -115,7 +119,7 @@ struct MirrorTests {
         let first = registry.mirror(
             [put("a", "x", at: 2, lease: 9), put("b", "x", at: 3, lease: 9)], revision: 3, restarts: true)
         #expect(first.newLeases == [LeaseID(9)])
-        #expect(bound(registry, "a") == 3_600_000, "the lease's duration is unknown")
+        #expect(bound(registry, "a") == 1_000, "the lease's duration is unknown")
         #expect(registry.lease(LeaseID(9)) == nil)
         #expect(registry.setMirroredLease(LeaseID(9), lengthMilliseconds: 20_000, remainingMilliseconds: 8_000))
         #expect(bound(registry, "a") == 8_000)
@@ -132,33 +136,61 @@ struct MirrorTests {
         #expect(moved.newLeases == [LeaseID(10)])
         #expect(!registry.hasLease(LeaseID(9)))
         #expect(!registry.setMirroredLease(LeaseID(9), lengthMilliseconds: 1, remainingMilliseconds: 1))
-        #expect(bound(registry, "b") == 3_600_000, "the new lease's duration is unknown")
+        #expect(bound(registry, "b") == 1_000, "the new lease's duration is unknown")
         registry.mirror([put("b", "x", at: 6, version: 3)], revision: 6)
         #expect(registry.counts().leases == 0)
         #expect(registry.inconsistency == nil)
     }
 
     @Test(
-        "Keys deleted together at their lease's deadline count as expired",
+        "A lease that loses all its keys has expired, unless there is evidence against that",
         arguments: [
-            (at: Int64(9_000), keys: ["a", "b"], isExpiry: false), (10_000, ["a", "b"], true),
-            (10_900, ["a", "b"], true), (10_000, ["a"], false), (14_000, ["a", "b"], false),
+            (at: Int64(9_000), keys: ["a", "b"], cause: RemovalCause.unknown, isExpiry: false),
+            (10_000, ["a", "b"], .unknown, true), (600_000, ["a", "b"], .unknown, true),
+            (10_000, ["a"], .unknown, false), (10_000, ["a", "b"], .deleted, false),
+            (10_000, ["a", "b"], .missed, false),
         ])
-    func expiries(at time: Int64, keys: [String], isExpiry: Bool) throws {
+    func expiries(at time: Int64, keys: [String], cause: RemovalCause, isExpiry: Bool) throws {
         let registry = make()
         registry.mirror(
-            [put("a", "x", at: 2, lease: 9), put("b", "y", at: 3, lease: 9), put("c", "z", at: 4, lease: 8)],
+            [put("a", "x", at: 2, lease: 9), put("b", "y", at: 3, lease: 9), put("c", "z", at: 4)],
             revision: 4, restarts: true)
         registry.setMirroredLease(LeaseID(9), lengthMilliseconds: 20_000, remainingMilliseconds: 10_000)
         clock.advance(milliseconds: time)
         _ = registry.expireDue()
-        let taken = registry.mirror((keys + ["c"]).map { .delete(key: key($0)) }, revision: 5).receipt.changes
+        let removals: [MirrorChange] = (keys + ["c"]).map { .delete(key: key($0), cause: cause) }
+        let taken = registry.mirror(removals, revision: 5).receipt.changes
         #expect(taken.map(\.kind) == keys.map { _ in isExpiry ? .expiry : .delete } + [.delete])
         if isExpiry {
             let slot = try #require(taken.first?.previous?.deadlineSlot)
-            #expect(registry.deadlines.deadline(slot) == clock.now - (time - 10_000))
+            #expect(registry.deadlines.deadline(slot) == clock.now)
         }
         #expect(registry.inconsistency == nil)
+    }
+
+    @Test("A lease that moves to another key, or whose key this node deletes, has not expired")
+    func otherEvidence() throws {
+        let registry = make()
+        registry.mirror((1...3).map { put("k\($0)", "x", at: $0, lease: $0) }, revision: 3)
+        _ = try registry.plan([.delete(namespace: .default, key: key("k2"))])
+        let changes = (1...3).map { MirrorChange.delete(key: key("k\($0)")) } + [put("new", "x", at: 4, lease: 1)]
+        #expect(
+            registry.mirror(changes, revision: 4).receipt.changes.map(\.kind) == [.delete, .delete, .expiry, .write])
+    }
+
+    @Test("A change belongs to a request only while that waits for it")
+    func expectedWrites() throws {
+        let registry = make()
+        let changes = registry.mirror([put("a", "x", at: 1), put("b", "x", at: 2)], revision: 2).receipt.changes
+        let (entries, author) = (changes.compactMap(\.current), WriteAuthor(api: "http", client: nil))
+        var expected = ExpectedWrites(maxCount: 1)
+        for entry in entries { expected.add(.delete(entry), by: author, now: 0) }
+        #expect(expected.droppedCount == 1)
+        var late = expected
+        let found = [false, true, true].map { expected.take(for: entries[0], isRemoval: $0, now: 0) != nil }
+        #expect(found == [false, true, false])
+        author.finish()
+        #expect(late.take(for: entries[0], isRemoval: true, now: 0) == nil)
     }
 
     @Test("Changes to two namespaces form one batch in the given order")

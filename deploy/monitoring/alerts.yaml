@@ -48,9 +48,10 @@ groups:
         annotations:
           summary: "{{ $labels.service }} in the namespace {{ $labels.namespace }} has no healthy instance"
           description: >-
-            The service's last instance expired, crashed or was removed by a check, or on at least one node each of its
-            instances fails a check, is drained or is not `UP`. Unless the service is failing open, its name has no
-            records there. `regdns list --down` shows the cause. If the service was retired, run `regdns delete SERVICE`.
+            The service's last instance expired, crashed, was removed by a check or was lost by the external store, or
+            on at least one node each of its instances fails a check, is drained or is not `UP`. Unless the service is
+            failing open, its name has no records there. `regdns list --down` shows the cause. If the service was
+            retired, run `regdns delete SERVICE`.
           runbook: docs/reference/alerts.md#regdnsservicedown
 
       - alert: RegdnsDataFailing

@@ -121,11 +121,14 @@ package final class EtcdStore: Sendable {
     package var extraMetrics: [MetricFamily] {
         let waiting: MetricFamily = .gauge(
             "regdns_store_lease_questions_waiting",
-            "Leases in the etcd cluster whose duration this node has not read yet.", leases.waiting)
+            "Leases in the etcd cluster that this node has not read yet.", leases.waiting)
         let watched: MetricFamily = .gauge(
             "regdns_store_watched_leases",
             "Leases in the etcd cluster that this node reads again before their deadlines.", leases.watched)
-        return [waiting, watched] + counters.families()
+        let held: MetricFamily = .gauge(
+            "regdns_store_held_revisions", "Revisions of the etcd cluster that wait for the cause of a removal.",
+            follower.currentStatus.heldRevisions)
+        return [waiting, watched, held] + counters.families()
     }
 
     /// Waits until the mirror shows every write to a range that the cluster has committed so far.

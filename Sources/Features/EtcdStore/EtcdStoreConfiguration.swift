@@ -30,6 +30,8 @@ package struct EtcdStoreConfiguration: Sendable {
     /// The key prefix for non-default tenants, such as `/skydns/_regdns/tenants/`. If nil, their keys are not mirrored
     /// and their writes are rejected.
     package var tenants: [UInt8]?
+    /// The key that a transaction puts if it would otherwise look like the expiry of a lease.
+    package var deleteMark: [UInt8]?
     /// The ranges under `prefix` that are not mirrored.
     package var skippedRanges: [KeyRange] = []
     /// Whether `proxyRoutes` are used.
@@ -60,6 +62,12 @@ package struct EtcdStoreConfiguration: Sendable {
     /// Returns the tenants' key prefix. It is under `_regdns`, which v2 listings hide and which is not part of any
     /// domain that SkyDNS or CoreDNS serves.
     package static func tenants(below prefix: [UInt8]) -> [UInt8] { prefix + Array("_regdns/tenants/".utf8) }
+
+    /// Returns the key for `deleteMark`, which is a health record of the default tenant.
+    package static func deleteMark(below prefix: [UInt8]) -> [UInt8]? {
+        ClusterKeyMapping(range: KeyRange(prefix: prefix), tenants: tenants(below: prefix))
+            .remote(Namespace.default.with(.health), Array("deleted".utf8))
+    }
 
     package struct Credentials: Sendable {
         package var user: String

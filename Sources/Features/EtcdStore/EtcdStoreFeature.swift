@@ -45,6 +45,7 @@ package struct EtcdStoreFeature: Feature {
         var configuration = cluster.configuration(prefix: registry.layout.prefixBytes)
         configuration.keyMappings = server.etcdKeyMappings
         configuration.tenants = EtcdStoreConfiguration.tenants(below: configuration.prefix)
+        configuration.deleteMark = EtcdStoreConfiguration.deleteMark(below: configuration.prefix)
         if let ceilings = registry.limits.ceilings {
             // A larger list could not be mirrored, so stop reading it before it uses up the memory.
             configuration.maxBytes = ceilings.replicatedBytes + ceilings.reserveBytes
@@ -80,6 +81,7 @@ package struct EtcdStoreFeature: Feature {
             configuration.maxKeys = context.memory.scaled(maxMirroredKeys, like: .etcdKeyspace)
             configuration.maxBytes = context.memory.bytes(for: .etcdKeyspace)
             configuration.client.maxMessageBytes = maxPageBytes(configuration, context.memory)
+            configuration.deleteMark = EtcdStoreConfiguration.deleteMark(below: registry.layout.prefixBytes)
             configuration.proxiesCalls = false
             configuration.recoversLeases = false
             var limits = RegistryLimits()

@@ -1461,7 +1461,7 @@ components:
       required: [service_name, cause, reason, instance_id, endpoint]
       properties:
         service_name: {type: string}
-        cause: {type: string, enum: [expired, check, crashed, unhealthy], description: 'How it lost its last instance, or unhealthy if it still has instances'}
+        cause: {type: string, enum: [expired, check, crashed, lost, unhealthy], description: 'How it lost its last instance, or unhealthy if it still has instances'}
         reason: {type: string, description: 'The cause in words'}
         since: {type: string, description: 'RFC 3339 time, if it is known'}
         instance_id: {type: string, description: 'The instance that failed last'}

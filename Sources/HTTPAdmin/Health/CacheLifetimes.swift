@@ -75,8 +75,6 @@ package final class CacheLifetimes: ChangeRecorder, ServerPart {
         }
     }
 
-    package func expect(_ write: ExpectedWrite) {}
-
     private func remember(_ entry: Entry, for milliseconds: Int64, hasLeftDNS: Bool, _ state: inout State) {
         let now: Int64 = clock.unixMilliseconds()
         if abs(now - state.prunedAt) >= Self.pruneMilliseconds {

@@ -175,7 +175,12 @@ final class Explainer: Sendable {
             guard let entry = change.previous else { return nil }
             // The time is unknown for lease expiry and for changes made by an earlier process.
             let time = change.unixMilliseconds.map { " at " + CivilTime(unixMilliseconds: $0).rfc3339 } ?? ""
-            let how = change.kind == .expiry ? "expired because its lease was not renewed" : "was deregistered"
+            let how: String =
+                switch (change.kind, change.removalCause) {
+                case (_, .lost): "was lost by the external store"
+                case (.expiry, _): "expired because its lease was not renewed"
+                default: "was deregistered"
+                }
             return AnswerReason(.leftOut, "\(notes.label(entry)) \(how)\(time).", entry: entry)
         }
     }

@@ -367,16 +367,17 @@ struct LeaseTable {
 
     // MARK: Leases mirrored from an external store
 
-    /// The duration assumed for a mirrored lease until the real one is known. Half of it is one hour, the default TTL
-    /// without a lease, so it does not shorten typical TTLs.
-    private static let assumedLength: Int64 = 7_200_000
+    /// The duration that limits TTLs until the real one is known. It is that of etcd's shortest lease.
+    private static let assumedLength: Int64 = 2_000
 
-    /// Allocates a slot for an external store's lease of which only the ID is known so far. Returns nil if `isFull`.
-    mutating func allocateMirrored(_ id: LeaseID, of namespace: Namespace) -> UInt32? {
-        guard let slot = allocate(id: id, shared: true, length: -1, ownerNode: Self.mirrorOwner, of: namespace) else {
-            return nil
-        }
-        setDeadline(slot, LeaseDeadlines.remoteValue(lengthMilliseconds: Self.assumedLength))
+    /// Allocates a slot for an external store's lease whose deadline is not known yet. Returns nil if `isFull`.
+    mutating func allocateMirrored(_ id: LeaseID, length: Int64? = nil, of namespace: Namespace, now: Moment) -> UInt32?
+    {
+        let slot: UInt32? = allocate(
+            id: id, shared: true, length: length ?? -1, ownerNode: Self.mirrorOwner, of: namespace)
+        guard let slot else { return nil }
+        renewals[Int(slot)] = now.unix
+        setDeadline(slot, LeaseDeadlines.remoteValue(lengthMilliseconds: length ?? Self.assumedLength))
         return slot
     }
 
@@ -399,15 +400,14 @@ struct LeaseTable {
         wheel.cancel(slot)
     }
 
-    /// Returns the milliseconds since a mirrored lease's last known deadline, or nil if the deadline is unknown.
-    func millisecondsOverdue(_ slot: UInt32, now: Moment) -> Int64? {
-        guard isMirrored(slot), hasLength(slot), !isSuspended(slot) else { return nil }
-        return now.unix &- renewals[Int(slot)] &- lengths[Int(slot)]
+    /// Returns the deadline that the external store has reported, in Unix milliseconds, until it has passed.
+    func reportedDeadline(_ slot: UInt32) -> Int64? {
+        (0..<Int64.max).contains(deadlines.deadline(slot)) ? renewals[Int(slot)] &+ lengths[Int(slot)] : nil
     }
 
-    /// Records that a mirrored lease expired on schedule, so that later readers see the real expiry time.
-    mutating func endMirrored(_ slot: UInt32, overdue: Int64, now: Moment) {
-        setDeadline(slot, max(0, now.monotonic &- overdue))
+    /// Records that a mirrored lease has expired, so that later readers see a deadline in the past.
+    mutating func endMirrored(_ slot: UInt32, now: Moment) {
+        setDeadline(slot, max(0, now.monotonic))
         wheel.cancel(slot)
     }
 

@@ -262,7 +262,9 @@ extension StoreCore {
             return (nil, LeaseDeadlines.none, previous?.lease == nil)
         case .shared(let id):
             if let previous, previous.lease == id { return (id, previous.deadlineSlot, true) }
-            if batch.isDryRun, leases.slot(of: id) == nil { try allocateTemporaryLease(id, of: namespace, &batch) }
+            if batch.isDryRun, leases.slot(of: id) == nil {
+                try allocateTemporaryLease(id, of: namespace, &batch, now: now)
+            }
             guard let slot = leases.slot(of: id, in: namespace), leases.isShared(slot) else { throw .unknownLease(id) }
             releaseLease(previous, &batch)
             return (id, slot, false)

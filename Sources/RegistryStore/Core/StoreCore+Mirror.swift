@@ -16,8 +16,8 @@ extension StoreCore {
             for change in space.changes {
                 switch change {
                 case .put(let value): put(value, in: index, &mirror, &batch, now: now)
-                case .delete(let key):
-                    if let entry = index.byKey.find(key) { removeMirrored(entry, &mirror, &batch, now: now) }
+                case .delete(let key, let cause):
+                    if let entry = index.byKey.find(key) { removeMirrored(entry, cause, &mirror, &batch, now: now) }
                 }
             }
         }
@@ -32,17 +32,19 @@ extension StoreCore {
             feed.restart(through: revision)
             outcome.batch = ChangeBatch(revision: revision, changes: outcome.batch?.changes ?? [], restarts: true)
         }
+        outcome.batch?.requests = mirror.requests
         return (outcome, mirror.newLeases.filter { leases.slot(of: $0) != nil }, mirror.refused)
     }
 
     /// The state accumulated while applying one batch from an external store.
-    private struct MirrorBatch {
+    struct MirrorBatch {
         var newLeases: [LeaseID] = []
         var refused = 0
         /// The slots of leases that lost a key.
         var touched: Set<UInt32> = []
-        /// The slots of leases that expired in this batch, with the milliseconds since their deadline.
-        let expired: [UInt32: Int64]
+        var requests: [Dot: OwnRequest] = [:]
+        /// The slots of leases that expired in this batch.
+        let expired: Set<UInt32>
     }
 
     /// Stores a value from the external store, with that store's revisions, unless it exceeds a limit.
@@ -55,7 +57,10 @@ extension StoreCore {
         else { return refuse(previous, &mirror, &batch, now: now) }
         var draft = mirroredDraft(value, over: previous, in: index.namespace)
         if !draft.isSame { draft.shareStrings(in: index) }
-        guard let lease = acquireMirroredLease(value.lease, in: index, &mirror, of: previous) else {
+        // Another client can choose any lease ID, so that only its store knows the length.
+        let length: Int64? = draft.storedValue == nil ? value.ownLeaseMilliseconds : nil
+        guard let lease = acquireMirroredLease(value.lease, length: length, in: index, &mirror, of: previous, now: now)
+        else {
             counters.remoteBeyondLimit += 1
             return refuse(previous, &mirror, &batch, now: now)
         }
@@ -84,6 +89,9 @@ extension StoreCore {
             return refuse(previous, &mirror, &batch, now: now)
         }
         replace(previous, by: current, in: index, &batch)
+        if !isEqual {
+            mirror.requests[version.dot] = expectedWrites.take(for: current, isRemoval: false, now: now.monotonic)
+        }
         if let reason = draft.skipReason {
             batch.skipped[batch.changes.count] = SkippedValue(
                 namespace: index.namespace, key: value.key, reason: reason)
@@ -115,12 +123,15 @@ extension StoreCore {
     /// Returns the slot of an external lease, allocating it if the lease is new. Returns nil if the lease table is
     /// full.
     private mutating func acquireMirroredLease(
-        _ lease: LeaseID?, in index: NamespaceIndex, _ mirror: inout MirrorBatch, of previous: Entry?
+        _ lease: LeaseID?, length: Int64?, in index: NamespaceIndex, _ mirror: inout MirrorBatch, of previous: Entry?,
+        now: Moment
     ) -> (id: LeaseID?, slot: UInt32)? {
         if let previous, previous.lease != nil, previous.lease != lease { mirror.touched.insert(previous.deadlineSlot) }
         guard let lease else { return (nil, LeaseDeadlines.none) }
         if let slot = leases.slot(of: lease) { return (lease, slot) }
-        guard let slot = leases.allocateMirrored(lease, of: index.namespace) else { return nil }
+        guard let slot = leases.allocateMirrored(lease, length: length, of: index.namespace, now: now) else {
+            return nil
+        }
         mirror.newLeases.append(lease)
         return (lease, slot)
     }
@@ -139,58 +150,7 @@ extension StoreCore {
         _ previous: Entry?, _ mirror: inout MirrorBatch, _ batch: inout Batch, now: Moment
     ) {
         mirror.refused += 1
-        if let previous { removeMirrored(previous, &mirror, &batch, now: now) }
-    }
-
-    /// How close to its lease's known deadline, in milliseconds, a key's deletion must be to count as an expiry.
-    /// Deadlines are only known to the second, and etcd checks for expired leases twice a second, or later under load.
-    private static let expiryWindow: ClosedRange<Int64> = -500...3_000
-
-    /// Returns the leases that appear to have expired in this batch, with the milliseconds since their deadline.
-    ///
-    /// The external store does not report why a key was deleted, so a lease counts as expired if all its keys are
-    /// deleted together near its known deadline. This is a heuristic: an explicit delete in that window looks like an
-    /// expiry, and the expiry of a lease that was renewed elsewhere without this node's knowledge looks like a delete.
-    ///
-    /// A store falls behind when many leases end together, so each expiry extends the window for those that follow it.
-    private mutating func endedLeases(by spaces: [MirroredSpace], now: Moment) -> [UInt32: Int64] {
-        var overdue: [UInt32: Int64] = [:]
-        var removedCounts: [UInt32: Int] = [:]
-        for space in spaces {
-            guard let index = namespaces[space.namespace] else { continue }
-            for change in space.changes {
-                guard case .delete(let key) = change, let entry = index.byKey.find(key), entry.lease != nil,
-                    let late = leases.millisecondsOverdue(entry.deadlineSlot, now: now),
-                    late >= Self.expiryWindow.lowerBound
-                else { continue }
-                overdue[entry.deadlineSlot] = late
-                removedCounts[entry.deadlineSlot, default: 0] += 1
-            }
-        }
-        var ended: [UInt32: Int64] = [:]
-        for (slot, late) in overdue.sorted(by: { $0.value < $1.value })
-        where removedCounts[slot] == leases.attached(slot).entries.count {
-            let age: Int64 = now.monotonic &- expiryBacklog.seenAt
-            let backlog: Int64 = age <= Self.expiryWindow.upperBound ? expiryBacklog.milliseconds : 0
-            guard late <= backlog + Self.expiryWindow.upperBound else { break }
-            if late >= backlog - age { expiryBacklog = (max(0, late), now.monotonic) }
-            ended[slot] = late
-        }
-        return ended
-    }
-
-    /// Removes an entry that the external store no longer has.
-    private mutating func removeMirrored(_ entry: Entry, _ mirror: inout MirrorBatch, _ batch: inout Batch, now: Moment)
-    {
-        let version: Version
-        if entry.lease != nil, let overdue = mirror.expired[entry.deadlineSlot] {
-            version = clock.expiry(of: entry.version, now: now)
-            leases.endMirrored(entry.deadlineSlot, overdue: overdue, now: now)
-        } else {
-            version = clock.next(.delete, over: entry.version.hlc, now: now)
-        }
-        if entry.lease != nil { mirror.touched.insert(entry.deadlineSlot) }
-        remove(entry, version: version, in: ensureIndex(for: entry.namespace), &batch)
+        if let previous { removeMirrored(previous, .deleted, &mirror, &batch, now: now) }
     }
 
     /// Records a lease's duration and remaining time as reported by the external store. Returns false if no local key
@@ -211,6 +171,11 @@ extension StoreCore {
     }
 
     // MARK: Planning writes
+
+    mutating func expect(_ writes: [ExpectedWrite], now: Int64) {
+        let author: WriteAuthor? = .current
+        for write in writes { expectedWrites.add(write, by: author, now: now) }
+    }
 
     /// Plans intents by applying them and rolling them back, so they are rejected for the same reasons as in the
     /// built-in store.
@@ -293,9 +258,9 @@ extension StoreCore {
     /// Allocates a temporary lease for a dry run. The external store may know the lease even though no local key uses
     /// it.
     mutating func allocateTemporaryLease(
-        _ id: LeaseID, of namespace: Namespace, _ batch: inout Batch
+        _ id: LeaseID, of namespace: Namespace, _ batch: inout Batch, now: Moment
     ) throws(RegistryError) {
-        guard let slot = leases.allocateMirrored(id, of: namespace) else {
+        guard let slot = leases.allocateMirrored(id, of: namespace, now: now) else {
             throw .limitExceeded(limit: "leases", value: leases.count + 1, bound: limits.maxLeases)
         }
         batch.allocated.append(slot)

@@ -70,8 +70,7 @@ struct StoreCore: ~Copyable {
     var forwarding: HeartbeatQueue?
     /// By slot, the last key of each granted lease of this node that a remote write gave to another lease.
     var displacedKeys: [UInt32: EntryKey] = [:]
-    /// In a mirror: how late the external store's last expiry came, and when, in monotonic milliseconds.
-    var expiryBacklog: (milliseconds: Int64, seenAt: Int64) = (0, 0)
+    var expectedWrites: ExpectedWrites = ExpectedWrites()
     /// Set while this node must not issue versions because of clock skew.
     var fence: WriteFence?
     /// When this process last extended leases without a heartbeat, after a restart or a pause. For a lease not renewed

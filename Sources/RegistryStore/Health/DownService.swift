@@ -12,6 +12,8 @@ package struct DownService: Hashable, Sendable {
         case check
         /// The program of `regdns run` failed.
         case crashed
+        /// The external store lost its data, or evicted the instance.
+        case lost
     }
 
     /// The write of an instance that has expired.
@@ -117,6 +119,7 @@ package struct DownService: Hashable, Sendable {
             case .expired: "stopped renewing its lease"
             case .check: "was removed by a failing check"
             case .crashed: "crashed"
+            case .lost: "was lost by the external store"
             }
         return "its last instance, \(instanceID), \(event)" + (detail.isEmpty ? "" : " (\(detail))")
     }

@@ -16,6 +16,8 @@ package struct Change: Sendable {
     package let isRenewal: Bool
     /// Whether a peer has brought back an entry that this node expired, with a write from before that expiry.
     package let revertsExpiry: Bool
+    /// In a mirror, the cause of a removal. An instance that was `lost` has the kind `expiry`, with or without a lease.
+    package internal(set) var removalCause: RemovalCause = .unknown
 
     /// The time of the change. Nil for an expiry, whose version has the same timestamp on all nodes, and for removals
     /// restored from persisted history.
@@ -62,6 +64,8 @@ package struct ChangeBatch: Sendable {
     package let restarts: Bool
     /// The namespace of all the changes, if they are known to share one.
     private let namespace: Namespace?
+    /// In a mirror, this node's requests by the dots of their changes.
+    var requests: [Dot: OwnRequest] = [:]
 
     package init(revision: Int64, changes: [Change], restarts: Bool = false, namespace: Namespace? = nil) {
         self.namespace = namespace
@@ -69,6 +73,9 @@ package struct ChangeBatch: Sendable {
         self.changes = changes
         self.restarts = restarts
     }
+
+    /// In a mirror, returns the request of this node that made a change. Only observers and recorders get it.
+    package func request(for change: Change) -> OwnRequest? { requests.isEmpty ? nil : requests[change.version.dot] }
 
     /// Whether the batch is so large that follow-up work should happen outside the lock.
     package var isLong: Bool { changes.count > Self.longCount }

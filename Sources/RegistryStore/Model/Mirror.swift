@@ -4,6 +4,8 @@ package struct MirroredValue: Hashable, Sendable {
     package var value: [UInt8]
     /// The key's lease, or nil if it is permanent.
     package var lease: LeaseID?
+    /// The length that the lease has if regdns granted it for this value.
+    package var ownLeaseMilliseconds: Int64?
     /// The store's revision of the first put since the key was last absent.
     package var createRevision: Int64
     /// The store's revision of the last put.
@@ -23,15 +25,27 @@ package struct MirroredValue: Hashable, Sendable {
     }
 }
 
+/// What an external store's client has found out about the removal of a key.
+package enum RemovalCause: UInt8, Sendable {
+    /// The key has expired, unless it was permanent, this node has deleted it, or its lease was still running.
+    case unknown
+    /// There is evidence that someone deleted it.
+    case deleted
+    /// The store has lost or evicted it.
+    case lost
+    /// It happened while only this node was cut off, so the others have established the cause.
+    case missed
+}
+
 /// A change to one key in an external store.
 package enum MirrorChange: Sendable {
     case put(MirroredValue)
-    case delete(key: [UInt8])
+    case delete(key: [UInt8], cause: RemovalCause = .unknown)
 
     package var key: [UInt8] {
         switch self {
         case .put(let value): return value.key
-        case .delete(let key): return key
+        case .delete(let key, _): return key
         }
     }
 }
@@ -86,6 +100,15 @@ package enum PlannedWrite: Sendable {
     case renew(Entry)
     /// Makes the batch conditional on keys that it does not write.
     case require(ReadKeys)
+
+    var expectedWrites: [ExpectedWrite] {
+        switch self {
+        case .put(_, _, let lease, _, let planned, _): [.put(planned, lease)]
+        case .delete(let entry, _): [.delete(entry)]
+        case .deleteRange(_, _, _, let entries): entries.map { .delete($0) }
+        case .renew, .require: []
+        }
+    }
 }
 
 extension Entry {

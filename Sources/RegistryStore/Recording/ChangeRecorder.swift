@@ -3,13 +3,6 @@
 package protocol ChangeRecorder: AnyObject, Sendable {
     /// - Parameter leases: Returns the leases before and after a change of the batch.
     func record(_ batch: ChangeBatch, leases: (Change) -> (previous: LeaseTerms?, current: LeaseTerms?))
-    /// Called in a mirror before this node sends a write to the external store. Its change arrives later, and only if
-    /// the write succeeds.
-    func expect(_ write: ExpectedWrite)
-}
-
-extension [any ChangeRecorder] {
-    func expect(_ write: ExpectedWrite) { for recorder in self { recorder.expect(write) } }
 }
 
 /// What is needed to grant a lease again.
@@ -27,23 +20,9 @@ package struct LeaseTerms: Hashable, Sendable {
     }
 }
 
-package enum ExpectedWrite: Sendable {
-    case put(Entry, LeaseRequest)
-    case delete(Entry)
-    /// A put of an etcd client, which is passed on without a plan.
-    case rawPut(EntryKey, value: [UInt8])
-}
-
 extension Registry {
     /// Passes all later changes to a recorder.
     package func addRecorder(_ recorder: any ChangeRecorder) { locked { $0.recorders.append(recorder) } }
-
-    /// Announces writes that reach the external store without `plan`.
-    package func expect(_ writes: [ExpectedWrite]) {
-        guard !writes.isEmpty else { return }
-        let recorders: [any ChangeRecorder] = locked { $0.recorders }
-        for write in writes { recorders.expect(write) }
-    }
 
     /// Returns whether an operation has reached this node.
     package func hasReceived(_ dot: Dot) -> Bool { locked { $0.core.isKnown(dot) } }

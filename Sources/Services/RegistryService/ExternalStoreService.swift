@@ -121,9 +121,12 @@ package struct ExternalStoreService: Service, ServerPart {
             // The store's error can name the key that it refused.
             list.append(.init(what: "store", why: "writes fail: \(problem)", quotesTenantData: true))
         }
+        if let problem = status.dataLoss { list.append(.init(what: "store", why: problem)) }
         if let problem = tls?.problem { list.append(.init(what: "certificates", why: problem)) }
         return list
     }
+
+    package var statusWarnings: [String] { store.status.warning.map { [$0] } ?? [] }
 
     package func metrics() -> [MetricFamily] {
         let status = store.status

@@ -26,8 +26,8 @@ final class LeaseExpiryLogger: RegistryObserver {
             guard changes[index].current == nil, let entry = changes[index].previous, entry.registration != nil else {
                 continue
             }
-            // A permanent instance is removed by `Intent.expire`, whose caller logs the reason.
-            guard entry.lease != nil else { continue }
+            // The caller of `Intent.expire`, and a store that has lost keys, log the reason themselves.
+            guard entry.lease != nil, changes[index].removalCause != .lost else { continue }
             state.withLock { state in
                 state.count += 1
                 if state.first.count < Self.maxLines { state.first.append(entry) }

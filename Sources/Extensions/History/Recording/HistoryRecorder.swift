@@ -7,9 +7,7 @@ final class HistoryRecorder: ChangeRecorder {
     private struct State {
         var lastID: HistoryID = .min
         var random: SplitMix64
-        var expected: ExpectedWrites
         var deletes: RemoteDeletes
-        var unattributed: Int = 0
         /// The latest requests that changed the drain of a host.
         var hostDrains: [(key: EntryKey, author: WriteAuthor)] = []
     }
@@ -32,26 +30,14 @@ final class HistoryRecorder: ChangeRecorder {
     private let clock: RegistryClock
     private let state: Mutex<State>
 
-    init(of registry: Registry, store: HistoryStore?, log: AuditLog, maxExpected: Int, clock: RegistryClock) {
+    init(of registry: Registry, store: HistoryStore?, log: AuditLog, clock: RegistryClock) {
         self.store = store
         self.log = log
         self.clock = clock
         origin = registry.origin
         isMirror = registry.isMirror
         completeness = registry.completeness
-        state = Mutex(
-            State(
-                random: SplitMix64(seed: origin), expected: ExpectedWrites(maxCount: maxExpected),
-                deletes: RemoteDeletes(isMirror: isMirror)))
-    }
-
-    /// The writes to an external store that lost their author, because too many were on their way.
-    var unattributedCount: Int { state.withLock { $0.unattributed } }
-
-    func expect(_ write: ExpectedWrite) {
-        state.withLock { state in
-            if !state.expected.add(write, by: .current, now: clock.monotonicMilliseconds()) { state.unattributed += 1 }
-        }
+        state = Mutex(State(random: SplitMix64(seed: origin), deletes: RemoteDeletes(isMirror: isMirror)))
     }
 
     func record(_ batch: ChangeBatch, leases: (Change) -> (previous: LeaseTerms?, current: LeaseTerms?)) {
@@ -65,7 +51,7 @@ final class HistoryRecorder: ChangeRecorder {
                     ?? change.previous.flatMap(RecordedState.Kind.init)
             else { continue }
             // A side effect has the version of an earlier write, and belongs to the change that caused it.
-            if !change.isSideEffect { requested = writer(of: change, revision: batch.revision) }
+            if !change.isSideEffect { requested = writer(of: change, in: batch) }
             guard var writer = requested, writer.isOwn || !isLoading else { continue }
             if kind.recordsOnlyDeletes, change.current != nil || writer.author == nil { continue }
             followHostDrains(change, of: kind, &writer)
@@ -102,12 +88,12 @@ final class HistoryRecorder: ChangeRecorder {
         writer.isOwn = true
     }
 
-    private func writer(of change: Change, revision: Int64) -> Writer {
+    private func writer(of change: Change, in batch: ChangeBatch) -> Writer {
         guard !isMirror else {
-            let expected = state.withLock { $0.expected.take(change, now: clock.monotonicMilliseconds()) }
+            let request: OwnRequest? = batch.request(for: change)
             return Writer(
-                dot: Dot(origin: 0, sequence: UInt64(clamping: change.current?.modRevision ?? revision)),
-                author: expected?.author, isOwn: expected != nil, leaseMilliseconds: expected?.leaseMilliseconds ?? 0)
+                dot: Dot(origin: 0, sequence: UInt64(clamping: change.current?.modRevision ?? batch.revision)),
+                author: request?.author, isOwn: request != nil, leaseMilliseconds: request?.leaseMilliseconds ?? 0)
         }
         // A peer that never removed the instance has no record of its return.
         guard change.version.origin == origin else {

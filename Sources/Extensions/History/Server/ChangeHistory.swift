@@ -8,9 +8,6 @@ import ServiceLifecycle
 
 /// Records the registry's changes, and reads the history of this node and its peers.
 package final class ChangeHistory: Service, ServerPart {
-    /// The most writes to an external store whose authors are remembered until their changes arrive.
-    static let maxExpectedWrites: Int = 16_384
-
     let registry: Registry
     /// Nil if the history is off.
     let store: HistoryStore?
@@ -36,7 +33,7 @@ package final class ChangeHistory: Service, ServerPart {
         }
         log = AuditLog(logger: logger)
         recorder = HistoryRecorder(
-            of: registry, store: store, log: log, maxExpected: Self.maxExpectedWrites, clock: clock)
+            of: registry, store: store, log: log, clock: clock)
         registry.addRecorder(recorder)
     }
 
@@ -71,7 +68,7 @@ package final class ChangeHistory: Service, ServerPart {
             .counter(
                 "regdns_history_unattributed_writes_total",
                 "Writes to an external store that have no author, because too many were in progress.",
-                recorder.unattributedCount),
+                registry.unrecognizedWriteCount),
         ]
     }
 }

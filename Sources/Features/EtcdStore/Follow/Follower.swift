@@ -20,6 +20,9 @@ actor Follower {
     private let staleAnswerSeconds: UInt32
     private var random = SystemRandomNumberGenerator()
     private var watch: GRPCClientStream?
+    private var held = HeldRevisions()
+    /// The last revision that other nodes saw while this one was cut off, or 0.
+    private var missedThrough: Int64 = 0
     /// Jobs waiting to be started. The queue stays short, because each job comes from one effect.
     private let jobs: AsyncStream<Job>
     private let newJobs: AsyncStream<Job>.Continuation
@@ -35,6 +38,7 @@ actor Follower {
         case list(EtcdRangeRequest, isAudit: Bool, epoch: Int)
         case watch(EtcdWatchCreateRequest, epoch: Int)
         case tick(after: Int64)
+        case query(HeldRevisions.Query)
         case close(GRPCClient)
         case send(EtcdWatchRequest, on: GRPCClientStream)
     }
@@ -91,7 +95,23 @@ actor Follower {
             input = .failed(GRPCStatus(.unavailable, reason), epoch: core.epoch)
         }
         for effect in core.handle(input, now: clock.monotonicMilliseconds(), random: &random) { begin(effect) }
+        applyHeld()
         updateStatus()
+    }
+
+    private func applyHeld(waits: Bool = true) {
+        if !waits { held.stopWaiting() }
+        func endedLease(_ batch: FollowerCore.Batch) -> LeaseID? {
+            table.endedLease(by: table.explain(batch, isMissed: batch.revision <= missedThrough))
+        }
+        while let batch = held.release(now: clock.monotonicMilliseconds(), endedLease: endedLease) { apply(batch) }
+        while let query = held.nextQuery(endedLease: endedLease) { newJobs.yield(.query(query)) }
+    }
+
+    private func apply(_ batch: FollowerCore.Batch) {
+        counters.events.count(batch.changes.count)
+        didApply(table.apply(table.explain(batch, isMissed: batch.revision <= missedThrough)))
+        applied.advance(to: batch.revision)
     }
 
     // MARK: Effects
@@ -114,17 +134,15 @@ actor Follower {
         case .replace(let values, let revision, let restarts):
             counters.lists.count()
             core.storedList(revision: revision, restarts: restarts)
-            didApply(table.replace(values, revision: revision, restarts: restarts))
+            let isMissed: Bool = exchange(&missedThrough, with: 0) > table.registry.revision
+            let cause: RemovalCause = restarts ? .lost : isMissed ? .missed : .unknown
+            didApply(table.replace(values, revision: revision, restarts: restarts, cause: cause))
             applied.advance(to: revision)
             contact.noteList()
-        case .apply(let batches):
-            for batch in batches {
-                counters.events.count(batch.changes.count)
-                didApply(table.apply(batch))
-                applied.advance(to: batch.revision)
-            }
+        case .apply(let batches): held.add(batches, now: clock.monotonicMilliseconds())
         case .repair(let values, let revision, let deletedSince):
             counters.audits.count()
+            applyHeld(waits: false)
             let outcome = table.repair(values, revision: revision, deletedSince: deletedSince)
             let wasComplete = core.lackedRoomAt == nil
             core.storedList(revision: revision)
@@ -152,6 +170,7 @@ actor Follower {
     }
 
     private func endWatch() {
+        applyHeld(waits: false)
         watch?.cancel()
         watch = nil
     }
@@ -169,6 +188,11 @@ actor Follower {
             // Cancellation just ends the sleep early.
             try? await Task.sleep(for: .milliseconds(milliseconds))
             handle(.tick)
+        case .query(let query):
+            let timeout: Duration = .milliseconds(HeldRevisions.maxWaitMilliseconds)
+            let hasOutlivedKeys: Bool = await leases.hasOutlivedKeys(query.lease, timeout: timeout)
+            held.finish(query, hasOutlivedKeys: hasOutlivedKeys)
+            applyHeld()
         case .close(let client): await client.close()
         case .send(let request, let stream):
             // If the send fails, the stream's reader gets the error.
@@ -186,6 +210,7 @@ actor Follower {
             if !core.hasContent {
                 try await contact.awaitRecovery { status.withLock { $0.problem = StoreOutage.StartupHold.reason } }
             }
+            if core.hasContent, let revision = try await contact.revisionSeenByOthers() { missedThrough = revision }
             let needsList = try await contact.resume(mirror: core.hasContent ? (core.clusterID, core.position) : nil)
             if needsList { core.needsList = true }
             handle(.connected(epoch: epoch))
@@ -235,6 +260,7 @@ actor Follower {
             status.hasContent = core.hasContent
             status.lacksRoom = core.lackedRoomAt != nil
             status.position = core.position
+            status.heldRevisions = held.count
             status.clusterID = core.clusterID
             status.endpoint = endpoints[core.endpoint].description
             if isLive { status.staleSince = nil } else if status.staleSince == nil { status.staleSince = now }
@@ -280,6 +306,7 @@ struct FollowerStatus: Sendable {
     var hasContent = false
     var lacksRoom = false
     var position: Int64 = 0
+    var heldRevisions: Int = 0
     var clusterID: UInt64 = 0
     var endpoint = ""
     /// When the mirror went out of sync, in monotonic milliseconds, or nil while it is in sync.

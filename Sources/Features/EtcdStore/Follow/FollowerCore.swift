@@ -283,10 +283,12 @@ struct FollowerCore {
         var batches: [Batch] = []
         var changes: [MirrorChange] = []
         var revision = position
+        var hasPut: Bool = false
         func close() {
-            // A batch of skipped keys has no changes, but advances the revision.
-            if revision > position { batches.append(Batch(revision: revision, changes: changes)) }
-            changes = []
+            let batch = Batch(revision: revision, changes: changes)
+            // A batch of skipped keys has no changes, but advances the revision. An expiry never puts a key.
+            if revision > position { batches.append(hasPut ? batch.explained(by: .deleted) : batch) }
+            (changes, hasPut) = ([], false)
         }
         for event in events where event.kv.modRevision > position {
             if event.kv.modRevision != revision {
@@ -295,6 +297,7 @@ struct FollowerCore {
                 close()
                 revision = event.kv.modRevision
             }
+            if event.type != .delete { hasPut = true }
             let key = Array(event.kv.key)
             guard skippedRange(of: event.kv.key) == nil else { continue }
             switch event.type {

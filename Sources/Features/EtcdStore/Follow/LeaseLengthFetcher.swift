@@ -5,15 +5,17 @@ import Metrics
 import RegistryStore
 import Synchronization
 
-/// Fetches the length of each mirrored lease once, because a DNS answer must not be cached for longer than its lease.
-/// Requests are rate-limited and run in the background. Until the response arrives, the record's own TTL applies.
+/// Reads each mirrored lease in the background. Its length limits TTLs, and a lease that ends before the deadline that
+/// was read has been revoked. Leases of unknown length come first.
 ///
-/// A lease is queued at most once. With spare capacity, the leases of instances are read again just before their
-/// deadlines, so that the mirror can tell an expiry from a delete even if the heartbeats bypass this node.
+/// A client that renews its own lease in the cluster may deregister by revoking it, which leaves no other evidence.
+/// Only such leases are read again, in turn, when there is nothing else to read.
 final class LeaseLengthFetcher: Sendable {
     private struct State {
         var queue = Deque<LeaseID>()
         var queued: Set<LeaseID> = []
+        /// The leases to read again, each with the monotonic time from which it is due.
+        var watched = Deque<(lease: LeaseID, dueAt: Int64)>()
     }
 
     private let registry: Registry
@@ -21,16 +23,15 @@ final class LeaseLengthFetcher: Sendable {
     private let counters: StoreCounters
     private let clock: RegistryClock
     private let state = Mutex(State())
-    private let rechecks = Mutex(LeaseRechecks())
 
-    /// Limits the rate to 50 requests per second.
+    /// With `pause`, limits the rate to 1,000 first reads, or else 50 repeated ones, per second.
+    private static let requestsPerRound: Int = 20
     private static let pause: Duration = .milliseconds(20)
-    private static let maxSkipsPerPause: Int = 1_000
+    private static let maxSkipsPerRound: Int = 1_000
     private static let pauseAfterFailure: Duration = .seconds(1)
-    /// How long before its deadline a lease is read again.
-    private static let leadMilliseconds: Int64 = 1_000
-    /// How long a lease that has ended can stay in `rechecks`.
-    private static let maxRecheckMilliseconds: Int64 = 300_000
+    private static let maxRereadSeconds: Int64 = 300
+    /// As many as can be read in the longest interval.
+    static let maxWatched: Int = 15_000
 
     init(registry: Registry, connection: ClusterConnection, counters: StoreCounters, clock: RegistryClock) {
         self.registry = registry
@@ -40,12 +41,55 @@ final class LeaseLengthFetcher: Sendable {
     }
 
     var waiting: Int { state.withLock { $0.queue.count } }
-    var watched: Int { rechecks.withLock { $0.count } }
+    var watched: Int { state.withLock { $0.watched.count } }
 
     func fetch(for leases: [LeaseID]) {
-        guard !leases.isEmpty else { return }
-        state.withLock { state in
-            for lease in leases where state.queued.insert(lease).inserted { state.queue.append(lease) }
+        for lease in leases {
+            let isUrgent: Bool = registry.lease(lease) == nil
+            state.withLock { state in
+                guard state.queued.insert(lease).inserted else { return }
+                if isUrgent { state.queue.prepend(lease) } else { state.queue.append(lease) }
+            }
+        }
+    }
+
+    /// Processes the queue until the task is cancelled.
+    func run() async {
+        while (try? await Task.sleep(for: Self.pause)) != nil {
+            guard connection.isConnected else { continue }
+            let leases: [LeaseID] = nextRound()
+            guard !leases.isEmpty else { continue }
+            let hasFailed: Bool = await withTaskGroup(of: Bool.self) { group in
+                for lease in leases { group.addTask { await self.read(lease) } }
+                return await group.reduce(false) { $0 || !$1 }
+            }
+            if hasFailed, (try? await Task.sleep(for: Self.pauseAfterFailure)) == nil { return }
+        }
+    }
+
+    /// Skips the leases that are gone, and those that this node has just granted or renewed.
+    private func nextRound() -> [LeaseID] {
+        var leases: [LeaseID] = []
+        for _ in 0..<Self.maxSkipsPerRound where leases.count < Self.requestsPerRound {
+            guard let lease = next() else { break }
+            let isOwn: Bool = registry.knownDeadline(of: lease) != 0 && !registry.hasForeignLength(lease)
+            if registry.hasLease(lease), !isOwn { leases.append(lease) }
+        }
+        return leases.isEmpty ? nextWatched().map { [$0] } ?? [] : leases
+    }
+
+    private func nextWatched() -> LeaseID? {
+        let now: Int64 = clock.monotonicMilliseconds()
+        return state.withLock { state in
+            for _ in 0..<min(state.watched.count, Self.maxSkipsPerRound) {
+                let next: (lease: LeaseID, dueAt: Int64) = state.watched.removeFirst()
+                if next.dueAt > now {
+                    state.watched.append(next)
+                } else if registry.hasLease(next.lease) {
+                    return next.lease
+                }
+            }
+            return nil
         }
     }
 
@@ -57,80 +101,47 @@ final class LeaseLengthFetcher: Sendable {
         }
     }
 
-    /// Processes the queue until the task is cancelled.
-    func run() async {
-        while (try? await Task.sleep(for: Self.pause)) != nil {
-            guard connection.isConnected else { continue }
-            guard let lease = nextUnknown() else {
-                await recheckNext()
-                continue
-            }
-            do throws(GRPCStatus) {
-                guard let response = try await timeToLive(of: lease) else { continue }
-                registry.setMirroredLease(lease, seconds: response.ttl, of: response.grantedTtl)
-            } catch {
-                fetch(for: [lease])
-                if (try? await Task.sleep(for: Self.pauseAfterFailure)) == nil { return }
-            }
+    /// Returns false if the lease must be read again.
+    private func read(_ lease: LeaseID) async -> Bool {
+        guard let response = try? await timeToLive(of: lease, timeout: .seconds(3)) else {
+            state.withLock { if $0.queued.insert(lease).inserted { $0.queue.append(lease) } }
+            return false
         }
+        // A lease that has expired has a negative time, and its keys will be deleted.
+        guard response.ttl >= 0 else { return true }
+        registry.setMirroredLease(lease, seconds: response.ttl, of: response.grantedTtl)
+        guard registry.hasForeignLength(lease), registry.keys(of: lease).contains(where: \.isVisibleInstance)
+        else { return true }
+        // The next read comes after half of the remaining time.
+        let seconds: Int64 = min(max(1, response.ttl / 2), Self.maxRereadSeconds)
+        let dueAt: Int64 = clock.monotonicMilliseconds() + seconds * 1_000
+        state.withLock { if $0.watched.count < Self.maxWatched { $0.watched.append((lease, dueAt)) } }
+        return true
     }
 
-    /// Skips the leases that are gone, or whose length is known from a grant or renewal. They need no request, so they
-    /// must not use up the rate.
-    private func nextUnknown() -> LeaseID? {
-        for _ in 0..<Self.maxSkipsPerPause {
-            guard let lease = next() else { break }
-            if registry.keys(of: lease).contains(where: \.isVisibleInstance) { add(.init(lease: lease, due: 0)) }
-            if registry.hasLease(lease), registry.lease(lease) == nil { return lease }
-        }
-        return nil
+    /// Returns whether a lease has outlived its keys, which shows that they were deleted. False without a response.
+    func hasOutlivedKeys(_ lease: LeaseID, timeout: Duration) async -> Bool {
+        guard let response = try? await timeToLive(of: lease, withKeys: true, timeout: timeout) else { return false }
+        // The leader responds, and may not have applied an expiry that the watched member has.
+        return response.ttl > 0 || response.ttl == 0 && response.grantedTtl > 0 && response.keys.isEmpty
     }
 
-    private func add(_ recheck: LeaseRechecks.Recheck) {
-        rechecks.withLock { $0.add(recheck, isLive: registry.hasLease) }
-    }
-
-    /// Reads the next lease whose known deadline is near.
-    private func recheckNext() async {
-        while let recheck = rechecks.withLock({ $0.take(dueAt: clock.monotonicMilliseconds()) }) {
-            let lease: LeaseID = recheck.lease
-            guard registry.hasLease(lease) else { continue }
-            let known: Int64 = registry.knownDeadline(of: lease)
-            guard known - clock.unixMilliseconds() <= Self.leadMilliseconds else {
-                schedule(lease, remaining: known - clock.unixMilliseconds())
-                continue
-            }
-            guard let response = try? await timeToLive(of: lease) else { return schedule(lease, remaining: 0) }
-            let remaining: Int64 = min(response.ttl, Self.maxRecheckMilliseconds / 1000) * 1000
-            let isEnding: Bool = remaining <= 2 * Self.leadMilliseconds
-            // A distant deadline would be outdated when it passes, and a delete at that time would look like an expiry.
-            // It only replaces one that is already about to pass.
-            if isEnding || recheck.isEnding || known > clock.unixMilliseconds() {
-                registry.setMirroredLease(lease, seconds: response.ttl, of: response.grantedTtl)
-            }
-            return schedule(lease, remaining: remaining, isEnding: isEnding)
-        }
-    }
-
-    private func schedule(_ lease: LeaseID, remaining: Int64, isEnding: Bool = false) {
-        let delay: Int64 = min(max(remaining - Self.leadMilliseconds, 1_000), Self.maxRecheckMilliseconds)
-        add(.init(lease: lease, due: clock.monotonicMilliseconds() + delay, isEnding: isEnding))
-    }
-
-    /// Returns nil if the lease has expired, and its keys will be deleted.
-    private func timeToLive(of lease: LeaseID) async throws(GRPCStatus) -> EtcdLeaseTimeToLiveResponse? {
+    private func timeToLive(
+        of lease: LeaseID, withKeys: Bool = false, timeout: Duration
+    ) async throws(GRPCStatus) -> EtcdLeaseTimeToLiveResponse {
         counters.leaseLengthRequests.count()
         var request = EtcdLeaseTimeToLiveRequest()
         request.id = lease.rawValue
-        let response: EtcdLeaseTimeToLiveResponse = try await connection.call(
-            "/etcdserverpb.Lease/LeaseTimeToLive", request, timeout: .seconds(3))
-        return response.ttl >= 0 ? response : nil
+        request.keys = withKeys
+        return try await connection.call("/etcdserverpb.Lease/LeaseTimeToLive", request, timeout: timeout)
     }
 }
 
 extension Registry {
-    /// Returns the deadline that the cluster last reported for a lease in Unix milliseconds, or 0 if there is none.
-    func knownDeadline(of id: LeaseID) -> Int64 { lease(id).map { $0.renewedAt + $0.lengthMilliseconds } ?? 0 }
+    /// Returns whether a lease has another length than regdns would have encoded in its ID.
+    fileprivate func hasForeignLength(_ id: LeaseID) -> Bool {
+        lease(id).map { $0.lengthMilliseconds / 1_000 != id.encodedSeconds } ?? true
+    }
 
     /// Records a lease's remaining and granted seconds as reported by the cluster. Values that overflow are ignored.
     func setMirroredLease(_ lease: LeaseID, seconds: Int64, of granted: Int64) {

@@ -150,6 +150,13 @@ final class ClusterContact: Sendable {
         }
     }
 
+    /// Returns the cluster's revision if this node has been cut off while another one has contact. Call it before
+    /// `resume`.
+    func revisionSeenByOthers() async throws(GRPCStatus) -> Int64? {
+        guard isOverdue, try await idleMilliseconds() ?? .max < StoreOutage.minMilliseconds else { return nil }
+        return try await readFence().1.revision
+    }
+
     /// Recovers from the parting copy if all nodes were stopped, or else extends the leases that are left.
     private func recoverAfterStart() async throws(GRPCStatus) {
         guard let idle = try await idleMilliseconds() else { return }

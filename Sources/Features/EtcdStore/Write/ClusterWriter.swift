@@ -19,6 +19,7 @@ final class ClusterWriter: Sendable {
     private let counters: StoreCounters
     private let clock: RegistryClock
     private let deadline: Duration
+    private let deleteMark: [UInt8]?
     private let hasContent: @Sendable () -> Bool
     /// Unused leases for `run` to revoke. If the queue is full, they are left to expire.
     private let unusedLeases: AsyncStream<LeaseID>
@@ -40,6 +41,7 @@ final class ClusterWriter: Sendable {
         self.registry = registry
         keys = ClusterKeyMapping(configuration)
         deadline = configuration.writeDeadline
+        deleteMark = configuration.deleteMark
         self.connection = connection
         self.applied = applied
         self.keepAlives = keepAlives
@@ -171,9 +173,9 @@ final class ClusterWriter: Sendable {
         }
         let leases = try await grant(plan.grants)
         let answer: EtcdTxnResponse
+        let keepsLease: Bool
         do throws(GRPCStatus) {
-            answer = try await connection.call(
-                "/etcdserverpb.KV/Txn", plan.request(leases: leases.mapValues(\.id)), timeout: deadline)
+            (answer, keepsLease) = try await commit(plan, leases: leases.mapValues(\.id))
         } catch {
             probe.record(error)
             if error.code == .invalidArgument || error.code == .notFound { revokeLater(leases.values.map(\.id)) }
@@ -184,8 +186,27 @@ final class ClusterWriter: Sendable {
             return .conflict(Self.conflictRevision(in: answer, plan))
         }
         await waitForMirror(answer, leases)
-        revokeLater(Array(plan.endingLeases))
+        if !keepsLease { revokeLater(Array(plan.endingLeases)) }
         return .done(receipt(of: plan, leases.mapValues(\.id), at: answer.header.revision))
+    }
+
+    /// Sends a plan, with the delete mark if other nodes would take it for an expiry.
+    ///
+    /// - Returns: `keepsLease` is true if the cluster refuses the mark, so that the lease is their only evidence.
+    private func commit(
+        _ plan: WritePlan, leases: [[UInt8]: LeaseID]
+    ) async throws(GRPCStatus) -> (answer: EtcdTxnResponse, keepsLease: Bool) {
+        let path: String = "/etcdserverpb.KV/Txn"
+        let needsMark: Bool = deleteMark != nil && plan.resemblesExpiry
+        if needsMark, plan.operationCount < WritePlan.maxOperations {
+            do throws(GRPCStatus) {
+                let request: EtcdTxnRequest = plan.request(leases: leases, deleteMark: deleteMark)
+                return (try await connection.call(path, request, timeout: deadline), false)
+            } catch  where [.permissionDenied, .resourceExhausted, .invalidArgument].contains(error.code) {
+                // The user may not write the mark, the cluster is out of space, or a deleted range contains the mark.
+            }
+        }
+        return (try await connection.call(path, plan.request(leases: leases), timeout: deadline), needsMark)
     }
 
     /// Interprets a transaction's error as a retry, or throws it.

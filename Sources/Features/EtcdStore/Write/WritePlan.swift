@@ -108,6 +108,12 @@ struct WritePlan {
     /// The length of the transaction's longest list, which etcd limits.
     var operationCount: Int { max(order.count + ranges.count, guards.count + rangeGuards.count) }
 
+    /// Whether the transaction only deletes keys that have one lease, as the expiry of that lease would.
+    var resemblesExpiry: Bool {
+        guard let lease = changes.first?.previous?.lease else { return false }
+        return changes.allSatisfy { $0.current == nil && $0.previous?.lease == lease }
+    }
+
     /// Requires the absence of the keys that `intents` delete and the mirror lacks. A lagging mirror would otherwise
     /// turn such a delete into a success without any effect.
     mutating func requireAbsence(ofUnseenKeysIn intents: [Intent]) {
@@ -326,8 +332,10 @@ struct WritePlan {
 
     /// Builds the transaction.
     ///
-    /// - Parameter leases: The leases that were granted for `grants`.
-    func request(leases: [[UInt8]: LeaseID]) -> EtcdTxnRequest {
+    /// - Parameters:
+    ///   - leases: The leases that were granted for `grants`.
+    ///   - deleteMark: A key to put as well.
+    func request(leases: [[UInt8]: LeaseID], deleteMark: [UInt8]? = nil) -> EtcdTxnRequest {
         var request = EtcdTxnRequest()
         // Range deletes come first, so that their events arrive first and in key order.
         request.success = ranges.map(Self.deletion)
@@ -354,6 +362,11 @@ struct WritePlan {
                 delete.key = Data(key)
                 operation.requestDeleteRange = delete
             }
+            request.success.append(operation)
+        }
+        if let deleteMark {
+            var operation = EtcdRequestOp()
+            operation.requestPut.key = Data(deleteMark)
             request.success.append(operation)
         }
         return request

@@ -85,15 +85,11 @@ package final class DownServiceMonitor: RegistryObserver {
             for index in changes.indices where tracker.concerns(changes[index], isBulk: isBulk) {
                 let now: Moment = time ?? clock.now
                 time = now
-                tracker.take(changes[index], now: now)
+                tracker.take(changes[index], isRequested: batch.request(for: changes[index]) != nil, now: now)
             }
             return time != nil && tracker.hasWork
         }
         if hasWork { wakeups.continuation.yield() }
-    }
-
-    package func registryWillDelete(_ entry: Entry) {
-        tracker.withLock { $0.noteDeleteRequest(of: entry, now: clock.now) }
     }
 
     /// Starts to follow the registry, and reads the stored records.

@@ -47,11 +47,9 @@ struct DownServiceTracker: Sendable {
     private var returns: [EntryKey: Int64] = [:]
     /// When a client deleted an instance through this node. A peer's earlier record may still be on its way.
     private var localDeletes: [EntryKey: Moment] = [:]
-    /// When a peer's delete arrived. A sync does not show whether it came before or after a peer's expiry.
+    /// When a peer's delete arrived, or in a mirror anyone's. A sync does not show whether it came before or after a
+    /// peer's expiry, and another mirror may have lacked the evidence for it.
     private var remoteDeletes: [EntryKey: Int64] = [:]
-    /// When this node asked the external store to delete an instance, by tenant and ID. Mirrors mistake a delete near
-    /// the lease's last known deadline for an expiry.
-    private var requestedDeletes: [EntryKey: Int64] = [:]
     /// The losses and records that were dropped because of a limit or a rejected write.
     var dropped: Int = 0
 
@@ -70,27 +68,28 @@ struct DownServiceTracker: Sendable {
 
     /// Whether `take` could have an effect. False for most changes, which then need no clock.
     func concerns(_ change: borrowing Change, isBulk: Bool) -> Bool {
-        if !records.isEmpty || !losses.isEmpty || !requestedDeletes.isEmpty { return change.contentChanged }
+        if isMirror || !records.isEmpty || !losses.isEmpty { return change.contentChanged }
         return change.current?.isDownRecord ?? (!isBulk || change.kind == .expiry || change.version.origin != origin)
     }
 
-    mutating func take(_ change: Change, now: Moment) {
+    /// - Parameter isRequested: In a mirror, whether this node asked for the change.
+    mutating func take(_ change: Change, isRequested: Bool = false, now: Moment) {
         if let entry = change.current ?? change.previous, entry.isDownRecord {
             return take(record: entry, isRemoved: change.current == nil, arrivingBy: change, now: now)
         }
         guard change.previous?.indexedService != change.current?.indexedService else { return }
         if let entry = change.previous, let service = entry.indexedService {
             let key: EntryKey = Self.key(service, in: entry.namespace)
-            if change.kind == .expiry, !wasDeleteRequested(entry.indexedID ?? "", in: entry.namespace, now: now) {
-                take(expiryOf: entry, at: key, isLocal: change.version.origin == origin, now: now)
-            } else {
-                take(deleteOf: entry, at: key, change.version, now: now)
+            if change.kind == .expiry {
+                take(expiryOf: entry, at: key, change, now: now)
+            } else if change.removalCause != .missed {
+                let isLocal: Bool = isMirror ? isRequested : change.version.origin == origin
+                take(deleteOf: entry, at: key, change.version, isLocal: isLocal, now: now)
             }
         }
         if let entry = change.current, let service = entry.indexedService {
             let key: EntryKey = Self.key(service, in: entry.namespace)
             remoteDeletes[key] = nil
-            if isMirror { requestedDeletes[Self.key(entry.indexedID ?? "", in: entry.namespace)] = nil }
             outdateRecord(at: key, by: change.version, now: now)
         }
     }
@@ -104,8 +103,7 @@ struct DownServiceTracker: Sendable {
         returns[key] = nil
         records[key] = isRemoved ? nil : Stored(entry: entry, service: record.service, since: record.since)
         if let loss = losses[key], isCovered(loss, by: entry) { losses[key] = nil }
-        let wasDeleted: Bool =
-            record.cause == .expired && wasDeleteRequested(record.instanceID, in: record.namespace, now: now)
+        let wasDeleted: Bool = isMirror && record.cause == .expired && Self.isRecent(remoteDeletes[key], now: now)
         let wasRetired: Bool = localDeletes[key].map { $0.unix > record.since } ?? false
         if !isRemoved, wasDeleted || wasRetired { returns[key] = now.monotonic }
     }
@@ -116,8 +114,13 @@ struct DownServiceTracker: Sendable {
         !loss.isReported && (isMirror || !loss.isLocal) && loss.written < record.version.hlc
     }
 
-    private mutating func take(expiryOf entry: Entry, at key: EntryKey, isLocal: Bool, now: Moment) {
+    private mutating func take(expiryOf entry: Entry, at key: EntryKey, _ change: Change, now: Moment) {
+        let isLocal: Bool = change.version.origin == origin
         guard isLocal || !Self.isRecent(remoteDeletes[key], now: now) else { return }
+        if isMirror { (remoteDeletes[key], returns[key]) = (nil, nil) }
+        if change.removalCause == .lost {
+            return add(lossOf: entry, cause: .lost, detail: "", isLocal: isLocal, isReported: false, now: now)
+        }
         if let crash = entry.health?.crash {
             return add(
                 lossOf: entry, cause: .crashed, detail: crash.output, isLocal: isLocal, isReported: false, now: now)
@@ -128,7 +131,8 @@ struct DownServiceTracker: Sendable {
         add(lossOf: entry, cause: cause, isLocal: isLocal, isReported: false, now: now)
     }
 
-    private mutating func take(deleteOf entry: Entry, at key: EntryKey, _ version: Version, now: Moment) {
+    private mutating func take(deleteOf entry: Entry, at key: EntryKey, _ version: Version, isLocal: Bool, now: Moment)
+    {
         if let loss = losses[key] {
             // This delete carries out a reported loss.
             if loss.isReported, loss.written == entry.version.hlc { return }
@@ -137,11 +141,8 @@ struct DownServiceTracker: Sendable {
                 losses[key] = nil
             }
         }
-        let isLocal: Bool =
-            isMirror
-            ? wasDeleteRequested(entry.indexedID ?? "", in: entry.namespace, now: now) : version.origin == origin
         if isLocal, localDeletes.count < maxPending { localDeletes[key] = now }
-        if version.origin != origin, remoteDeletes.count < maxPending { remoteDeletes[key] = now.monotonic }
+        if isMirror || !isLocal, remoteDeletes.count < maxPending { remoteDeletes[key] = now.monotonic }
         // A mirror can see the removal that a record describes after the record.
         if !isMirror { outdateRecord(at: key, by: version, now: now) }
     }
@@ -169,15 +170,6 @@ struct DownServiceTracker: Sendable {
             noticed: now.monotonic,
             due: now.monotonic + (isReported ? 0 : delay(isLocal: isLocal)))
         localDeletes[key] = nil
-    }
-
-    mutating func noteDeleteRequest(of entry: Entry, now: Moment) {
-        guard let id = entry.indexedID, requestedDeletes.count < maxPending else { return }
-        requestedDeletes[Self.key(id, in: entry.namespace)] = now.monotonic
-    }
-
-    private func wasDeleteRequested(_ id: String, in namespace: Namespace, now: Moment) -> Bool {
-        isMirror && Self.isRecent(requestedDeletes[Self.key(id, in: namespace)], now: now)
     }
 
     private static func isRecent(_ time: Int64?, now: Moment) -> Bool {
@@ -235,6 +227,5 @@ struct DownServiceTracker: Sendable {
     mutating func forgetOldDeletes(now: Moment) {
         localDeletes = localDeletes.filter { Self.isRecent($0.value.monotonic, now: now) }
         remoteDeletes = remoteDeletes.filter { Self.isRecent($0.value, now: now) }
-        requestedDeletes = requestedDeletes.filter { Self.isRecent($0.value, now: now) }
     }
 }
