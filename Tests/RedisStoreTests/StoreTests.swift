@@ -97,7 +97,7 @@ import Testing
 
     /// Counts the keys other than the contact mark.
     private func keyCount(_ redis: RedisProcess) async throws -> Int? {
-        let script = "return redis.call('DBSIZE') - redis.call('EXISTS', 'regdns:contact')"
+        let script = "return redis.call('DBSIZE') - redis.call('EXISTS', 'regdns:contact', 'regdns:dataset')"
         guard case .integer(let count) = try await redis.probe().call("EVAL", script, "0") else { return nil }
         return Int(count)
     }

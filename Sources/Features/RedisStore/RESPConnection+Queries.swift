@@ -18,10 +18,14 @@ extension RESPConnection {
 
     /// Returns the integer fields of a section of `INFO`, or none for a user without `+info`.
     func info(_ section: String) async throws(RESPError) -> [String: Int64] {
+        try await infoTexts(section).compactMapValues { Int64($0) }
+    }
+
+    func infoTexts(_ section: String) async throws(RESPError) -> [String: String] {
         let text: String = try await send([RESPCommand("INFO", [], section)]).values.first?.string ?? ""
         return text.split(whereSeparator: \.isNewline).reduce(into: [:]) { fields, line in
             let parts: [Substring] = line.split(separator: ":")
-            if parts.count == 2 { fields[String(parts[0])] = Int64(parts[1]) }
+            if parts.count == 2 { fields[String(parts[0])] = String(parts[1]) }
         }
     }
 }

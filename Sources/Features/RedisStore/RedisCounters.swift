@@ -7,6 +7,7 @@ final class RedisCounters: Sendable, MetricSet {
     let connects = AtomicCounter("connects", "Connections established to Redis.")
     let losses = AtomicCounter("losses", "Connections to Redis that failed or were lost.")
     let scans = AtomicCounter("scans", "Full scans of the keys in Redis.")
+    let historyChanges = AtomicCounter("history_changes", "Times Redis was found emptied or in an earlier state.")
     let events = AtomicCounter("events", "Keyspace events received from Redis.")
     let unpolledKeys = AtomicCounter(
         "unpolled_keys", "Replies of other nodes that were left to the next scan, because too many were awaited.")

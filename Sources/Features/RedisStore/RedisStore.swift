@@ -68,7 +68,8 @@ package final class RedisStore: Sendable {
             phase: status.phase, endpoint: client.server, hasContent: status.hasContent,
             staleSeconds: status.staleSince.map { Double(max(0, now - $0)) / 1000 }, problem: status.problem,
             revision: registry.revision, lacksRoom: table.lacksRoom, writeProblem: contact.writes.problem,
-            stillRenews: status.staleSince == nil && contact.isFull, lacksExpiredEntries: status.lacksExpiredEntries)
+            stillRenews: status.staleSince == nil && contact.isFull, lacksExpiredEntries: status.lacksExpiredEntries,
+            dataLoss: contact.evidence.evictions.problem, warning: contact.evidence.evictions.warning)
     }
 
     package var extraMetrics: [MetricFamily] {

@@ -87,8 +87,11 @@ class Backend(http.server.ThreadingHTTPServer):
 class StoreTest(ServerTest):
     """A subclass starts the store in `start_store`, and returns each node's flags."""
 
+    node_flags = ()
+
     def setUp(self):
-        self.nodes = [self.server(*flags, node=f"n{number}") for number, flags in enumerate(self.start_store(), 1)]
+        stores = enumerate(self.start_store(), 1)
+        self.nodes = [self.server(*flags, *self.node_flags, node=f"n{number}") for number, flags in stores]
 
     def spawn(self, *command):
         self.store = subprocess.Popen(
@@ -209,12 +212,12 @@ class Etcd(StoreTest):
 
 
 class Redis(StoreTest):
-    def start_store(self):
+    def start_store(self, *flags):
         """The nodes have only the permissions that the guide lists, and get no keyspace events."""
         directory = self.directory()
         user = next(line for line in GUIDE.read_text().splitlines() if line.startswith("user regdns "))
         (directory / "conf").write_text("\n".join(["bind 0.0.0.0", "protected-mode no", 'save ""', user]))
-        self.spawn("redis-server", directory / "conf")
+        self.spawn("redis-server", directory / "conf", *flags)
         wait_for(lambda: self.redis("ping") == "PONG", "Redis responds")
         return [("--store", "redis", "--store-address", f"redis://regdns:s3cret@{host}") for host in HOSTS]
 

@@ -15,6 +15,8 @@ final class InstanceTable: Sendable {
         let value: [UInt8]?
         /// The milliseconds until the key expires, or nil if it has no expiry.
         let remaining: Int64?
+        /// Why the key does not exist.
+        var cause: RemovalCause = .unknown
 
         init(key: [UInt8], value: [UInt8]?, remaining: Int64?) {
             self.key = key
@@ -109,6 +111,18 @@ final class InstanceTable: Sendable {
     /// Starts a new revision history at the current time, so that it does not overlap an earlier process's.
     func begin() { registry.mirror([], revision: clock.unixMilliseconds(), restarts: true) }
 
+    /// Returns the readings that would remove an instance, with its registration time in Unix milliseconds.
+    func missingRows(among readings: [Reading]) -> [(index: Int, registeredAt: Int64)] {
+        state.withLock { state in
+            readings.indices.compactMap { index in
+                guard readings[index].value == nil, let row = state.rows[readings[index].key],
+                    row.entryKey?.namespace.kind == .registrations
+                else { return nil }
+                return (index, row.registeredAt)
+            }
+        }
+    }
+
     // MARK: Applying replies
 
     /// Changes that become one batch of the registry.
@@ -132,7 +146,9 @@ final class InstanceTable: Sendable {
                     take(value, reading, serial, &state, &batch, now: now)
                 } else {
                     state.deletedSerials[reading.key] = serial
-                    if let row = state.rows.removeValue(forKey: reading.key) { remove(row, reading.key, &batch) }
+                    if let row = state.rows.removeValue(forKey: reading.key) {
+                        remove(row, reading.key, reading.cause, &batch)
+                    }
                 }
             }
             // Prune only after the whole reply is applied, so that its own keys are not ignored.
@@ -197,14 +213,14 @@ final class InstanceTable: Sendable {
             guard let key else { throw UnusableValueError(description: "the key does not contain an instance ID") }
             content = try self.content(value, at: key)
         } catch {
-            if row.entryKey != nil { remove(row, reading.key, &batch) }
+            if row.entryKey != nil { remove(row, reading.key, .deleted, &batch) }
             (row.entryKey, row.lease) = (nil, nil)
             registry.noteSkipped(
                 SkippedValue(namespace: key?.namespace ?? .default, key: reading.key, reason: error.description))
             return
         }
         guard let key else { return }
-        if row.entryKey?.key != content.key { remove(row, reading.key, &batch) }
+        if row.entryKey?.key != content.key { remove(row, reading.key, .deleted, &batch) }
         row.entryKey = (key.namespace, content.key)
         row.registeredAt = content.registeredAt
         row.lease = lease(of: content, reading.remaining, &state, over: row.lease)
@@ -244,9 +260,9 @@ final class InstanceTable: Sendable {
             registeredAt: instance.registeredAt)
     }
 
-    private func remove(_ row: Row, _ key: [UInt8], _ batch: inout PendingBatch) {
+    private func remove(_ row: Row, _ key: [UInt8], _ cause: RemovalCause, _ batch: inout PendingBatch) {
         if let entryKey = row.entryKey {
-            batch.spaces[entryKey.namespace, default: []].append(.delete(key: entryKey.key))
+            batch.spaces[entryKey.namespace, default: []].append(.delete(key: entryKey.key, cause: cause))
         } else {
             registry.forgetSkipped(RedisKey(key)?.namespace ?? .default, key)
         }

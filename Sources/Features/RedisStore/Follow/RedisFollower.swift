@@ -49,6 +49,8 @@ final class RedisFollower: Sendable {
         status = Mutex(Status(staleSince: clock.monotonicMilliseconds()))
     }
 
+    private var evidence: RemovalEvidence { contact.evidence }
+
     var currentStatus: Status { status.withLock { $0 } }
 
     /// Reads the keys at every tick for two scan intervals, of which their writers may need one to see a request.
@@ -93,6 +95,7 @@ final class RedisFollower: Sendable {
         counters.connects.count()
         status.withLock { $0.phase = "reading" }
         hints.reset()
+        evidence.evictions.noteNewConnection()
         // Subscribe before the first scan, so that no change is missed in between.
         let subscriber = try await client.another(beside: connection)
         let subscription = KeyspaceEventBuffer.subscription(database: configuration.server.database)
@@ -114,10 +117,17 @@ final class RedisFollower: Sendable {
     }
 
     private func keepReading(_ connection: RESPConnection, _ subscriber: RESPConnection) async throws(RESPError) {
+        // Redis may have restarted from a snapshot since the last contact, however recent that was.
+        try await awaitContact(over: connection, maxAge: 0)
         var nextScan = clock.monotonicMilliseconds()
+        var nextPoll: Int64 = nextScan
         while !Task.isCancelled {
             let hasContact: Bool = try await awaitContact(over: connection)
-            if clock.monotonicMilliseconds() >= nextScan || currentStatus.lacksExpiredEntries {
+            if clock.monotonicMilliseconds() >= nextPoll {
+                try await evidence.poll(over: connection)
+                nextPoll = clock.monotonicMilliseconds() + configuration.timings.scan
+            }
+            if clock.monotonicMilliseconds() >= nextScan || currentStatus.lacksExpiredEntries || evidence.needsScan {
                 let idle: Int64? = hasContact ? nil : try await StoreContact.idleMilliseconds(over: connection)
                 let isComplete = try await readAll(over: connection)
                 noteLive(connection, lacksExpiredEntries: idle ?? 0 >= StoreOutage.minMilliseconds)
@@ -141,10 +151,12 @@ final class RedisFollower: Sendable {
     ///
     /// - Returns: False if Redis refuses writes and this node has nothing to serve yet, so that it does not wait.
     @discardableResult
-    private func awaitContact(over connection: RESPConnection) async throws(RESPError) -> Bool {
+    private func awaitContact(over connection: RESPConnection, maxAge: Int64 = StoreOutage.pollMilliseconds)
+        async throws(RESPError) -> Bool
+    {
         while true {
             do throws(RESPError) {
-                if try await contact.confirm(over: connection, maxAge: StoreOutage.pollMilliseconds) { return true }
+                if try await contact.confirm(over: connection, maxAge: maxAge) { return true }
                 status.withLock { $0.problem = StoreOutage.StartupHold.reason }
             } catch .refused(let reply) where !reply.meansServerCannotServe {
                 guard currentStatus.hasContent else { return false }
@@ -179,6 +191,7 @@ final class RedisFollower: Sendable {
     private func readAll(over connection: RESPConnection) async throws(RESPError) -> Bool {
         counters.scans.count()
         var isComplete = true
+        let scan: RemovalEvidence.Scan = try await evidence.beginScan(over: connection)
         // An empty request yields a serial that separates earlier replies from those of this scan.
         let start = try await connection.send([]).serial
         try await connection.scanKeys(pageSize: Self.pageKeys) { (keys) throws(RESPError) in
@@ -187,6 +200,7 @@ final class RedisFollower: Sendable {
         }
         try await read(table.keys(olderThan: start), over: connection)
         table.finishScan(startedAt: start)
+        evidence.finish(scan)
         return isComplete
     }
 
@@ -229,7 +243,7 @@ final class RedisFollower: Sendable {
                 InstanceTable.Reading(
                     key: page[index], value: values[index], lifetime: answers.values[index + 1])
             }
-            table.take(readings, serial: answers.serial)
+            table.take(try await evidence.explain(readings, over: connection), serial: answers.serial)
         }
     }
 }

@@ -4,8 +4,9 @@ import RESP
 import RegistryStore
 import Synchronization
 
-/// Records in Redis that a client has just changed or deleted a leased instance, for as long as other nodes may not
-/// have seen that. `LeaseRecovery` writes back no copy that is older than its mark.
+/// Records in Redis that a client has just deleted an instance or changed a leased one, for as long as other nodes may
+/// not have seen that. `LeaseRecovery` writes back no copy that is older than its mark, and `RemovalEvidence` takes it
+/// for deleted.
 ///
 /// A mark's own expiry would run during an outage, so its writer removes it.
 final class ChangeMarks: Sendable {

@@ -18,12 +18,15 @@ final class StoreContact: Sendable {
         /// The reply with which Redis refuses all writes, and its monotonic time.
         var refusal: (reply: RESPErrorReply, at: Int64)?
         var isFull = false
+        /// Whether the mark was young at the last contact.
+        var sawMark: Bool = false
         /// Whether the mark holds this node's parting copy, which a renewal would discard.
         var hasParted: Bool = false
     }
 
     let writes: StoreWriteMonitor
     let marks: ChangeMarks
+    let evidence: RemovalEvidence
     let hold: StoreOutage.StartupHold
     private let recovery: LeaseRecovery
     private let counters: RedisCounters
@@ -39,6 +42,7 @@ final class StoreContact: Sendable {
         self.logger = logger
         writes = StoreWriteMonitor(clock: clock)
         marks = ChangeMarks(counters: counters, clock: clock)
+        evidence = RemovalEvidence(table: recovery.table, counters: counters, clock: clock, logger: logger)
         hold = StoreOutage.StartupHold(clock: clock)
     }
 
@@ -59,9 +63,10 @@ final class StoreContact: Sendable {
         guard try isDue(maxAge: maxAge) else { return true }
         return try await turn.take { () async throws(RESPError) -> Bool in
             guard try isDue(maxAge: maxAge) else { return true }
-            var isFull = false
+            var (isFull, sawMark): (Bool, Bool) = (false, false)
             do throws(RESPError) {
                 guard try await renew(over: connection) else { return false }
+                sawMark = true
                 writes.setRefusal(nil)
             } catch .refused(let reply) where !reply.meansServerCannotServe {
                 if reply.code == "OOM" {
@@ -70,7 +75,7 @@ final class StoreContact: Sendable {
                     try record(reply)
                 }
             }
-            state.withLock { $0 = State(lastContact: clock.now, isFull: isFull) }
+            state.withLock { $0 = State(lastContact: clock.now, isFull: isFull, sawMark: sawMark) }
             // A mark that cannot be removed expires.
             if let removal = marks.takeRemoval() { _ = try await connection.send([removal]) }
             return true
@@ -112,6 +117,10 @@ final class StoreContact: Sendable {
         // Reading first also keeps a renewal from waiting in a hung server, where it would later hide the outage.
         let idle = try await Self.idleMilliseconds(over: connection)
         let lastContact = state.withLock { $0.lastContact }
+        if let lastContact, state.withLock({ $0.sawMark }) {
+            let away: Int64 = clock.monotonicMilliseconds() - lastContact.monotonic
+            try await evidence.noteContact(idle: idle, away: away, over: connection)
+        }
         if lastContact == nil, try await mustWait(idle: idle, over: connection) { return false }
         if let idle, idle >= StoreOutage.minMilliseconds,
             let count = try await recovery.run(beside: connection, lastContact: lastContact)

@@ -89,7 +89,7 @@ struct RedisWriter: Sendable {
 
     /// Ignores refusals, because a user without access to the marks gets no recovery either.
     private func markChanges(of batch: WriteBatch, over connection: RESPConnection) async throws(RegistryError) {
-        let marks = batch.writes.filter(\.changesLeasedInstance).map {
+        let marks = batch.writes.filter(\.needsMark).map {
             contact.marks.mark($0.key, at: $0.value == nil ? batch.now + 1 : batch.now)
         }
         guard !marks.isEmpty else { return }
@@ -115,9 +115,7 @@ struct RedisWriter: Sendable {
             let answers = try await send([first.command], over: connection)
             serial = answers.serial
             if let condition = first.condition, [.null, .integer(0)].contains(answers.values.first) {
-                if condition == .exists {
-                    table.take([.init(key: first.key.bytes, value: nil, remaining: nil)], serial: serial)
-                }
+                if condition == .exists { try await read(first.key) }
                 throw .preconditionFailed(
                     index: first.index, precondition: condition == .exists ? .exists : .absent, current: nil)
             }
@@ -143,7 +141,12 @@ struct RedisWriter: Sendable {
         let commands = [RESPCommand("MGET", [key.bytes]), RESPCommand("PTTL", [key.bytes])]
         let answers = try await send(commands, over: connection)
         let value = answers.values[0].elements?.first
-        return (.init(key: key.bytes, value: value, lifetime: answers.values[1]), answers.serial)
+        let found = InstanceTable.Reading(key: key.bytes, value: value, lifetime: answers.values[1])
+        do throws(RESPError) {
+            return (try await contact.evidence.explain([found], over: connection)[0], answers.serial)
+        } catch {
+            throw RegistryError(error)
+        }
     }
 
     // MARK: Compare-and-set
@@ -221,7 +224,7 @@ struct RedisWriter: Sendable {
     private func rewrite(_ key: RedisKey) async throws(RegistryError) {
         let connection = try await connection()
         let (found, serial) = try await fetch(at: key, over: connection)
-        guard var wanted = found.value else { throw notFound(key, serial) }
+        guard var wanted = found.value else { throw notFound(found, serial) }
         var (remaining, expected) = (found.remaining, wanted)
         for _ in 0..<Self.maxAttempts {
             let now = clock.unixMilliseconds()
@@ -237,7 +240,10 @@ struct RedisWriter: Sendable {
                 [RESPCommand("GET", [key.bytes]), RESPCommand("PTTL", [key.bytes]), write.command], over: connection)
             let before = InstanceTable.Reading(key: key.bytes, value: values[0], lifetime: values[1])
             // The value that this renewal has just overwritten.
-            guard let covered = before.value else { throw notFound(key, serial) }
+            guard let covered = before.value else {
+                try await read(key)
+                throw .notFound(key: key.bytes)
+            }
             // An older value is not a change: another node's renewal wrote it temporarily, and that node restores the
             // newer one.
             if StoredInstance.isSame(covered, expected) || StoredInstance.isOlder(covered, than: wanted) {
@@ -251,9 +257,9 @@ struct RedisWriter: Sendable {
     }
 
     /// Removes a key that Redis no longer has from the mirror, and returns the error to throw.
-    private func notFound(_ key: RedisKey, _ serial: UInt64) -> RegistryError {
-        table.take([.init(key: key.bytes, value: nil, remaining: nil)], serial: serial)
-        return .notFound(key: key.bytes)
+    private func notFound(_ reading: InstanceTable.Reading, _ serial: UInt64) -> RegistryError {
+        table.take([reading], serial: serial)
+        return .notFound(key: reading.key)
     }
 }
 

@@ -19,8 +19,8 @@ struct WriteBatch {
         var condition: Condition?
         /// Whether the write depends on the stored value, so that the key must be read again first.
         var dependsOnVersion = false
-        /// Whether a client changes or deletes an instance that `LeaseRecovery` could write back.
-        var changesLeasedInstance: Bool = false
+        /// Whether a client deletes an instance, or changes one that `LeaseRecovery` could write back.
+        var needsMark: Bool = false
         /// The index of the intent that has the condition.
         var index = 0
 
@@ -74,7 +74,7 @@ struct WriteBatch {
             let resolved = registry.resolvingHealth(of: registration, in: namespace)
             var write = try put(resolved, at: key, lease)
             if let known = registry.entry(namespace: namespace, id: key.id), let old = registry.leaseInfo(of: known) {
-                write.changesLeasedInstance = known.registration != resolved || write.expiry != old.lengthMilliseconds
+                write.needsMark = known.registration != resolved || write.expiry != old.lengthMilliseconds
             }
             // The checks inherit the stored results, which the mirror may not show yet.
             write.dependsOnVersion = registration.instance?.health != nil
@@ -94,10 +94,10 @@ struct WriteBatch {
             let record = record(at: key)
             return Write(key: key, value: record?.encoded, expiry: record?.expiry, condition: .exists)
         case .delete(let namespace, let key, let conditions):
-            let isLeased =
-                namespace.kind == .registrations && registry.entry(namespace: namespace, key: key)?.lease != nil
-            return try self.key(of: key, in: namespace).map { Write(key: $0, changesLeasedInstance: isLeased) }?
-                .requiring(conditions)
+            return try self.key(of: key, in: namespace).map {
+                Write(key: $0, needsMark: namespace.kind == .registrations)
+            }?
+            .requiring(conditions)
         case .expire(let namespace, let key, _): return self.key(of: key, in: namespace).map { Write(key: $0) }
         case .put, .reassert, .deleteRange, .require: throw .notForRedis
         }
