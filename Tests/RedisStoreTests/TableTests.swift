@@ -38,6 +38,16 @@ import Testing
         #expect(status("a") == "UP")
     }
 
+    @Test func aReplyThatIsAppliedLateDoesNotHideAnExpiry() {
+        let (key, readAt) = (RedisKey(.default, id: "a").bytes, clock.now)
+        clock.advance(milliseconds: 2_000)
+        let value = Array(GoWriter.value("a", "s").utf8)
+        table.take([.init(key: key, value: value, remaining: 3_000)], serial: 1, readAt: readAt)
+        clock.advance(milliseconds: 1_000)
+        let removal = table.take([.init(key: key, value: nil, remaining: nil)], serial: 2)
+        #expect(removal.changes.map(\.kind) == [.expiry])
+    }
+
     @Test func overflowingRemovalsDoNotHideInstances() {
         let removals = (0...100_000).map { number in
             InstanceTable.Reading(key: Array("\(number)".utf8), value: nil, remaining: nil)

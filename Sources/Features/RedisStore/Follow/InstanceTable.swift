@@ -134,16 +134,18 @@ final class InstanceTable: Sendable {
     }
 
     /// Applies the replies to the request with this serial. The registry shows them when this returns.
+    ///
+    /// - Parameter readAt: The monotonic time of the reply, if other work has come in between.
     @discardableResult
-    func take(_ readings: [Reading], serial: UInt64) -> Receipt {
-        state.withLock { state in
-            let now = clock.now
+    func take(_ readings: [Reading], serial: UInt64, readAt: Int64? = nil) -> Receipt {
+        let readAt: Int64 = readAt ?? clock.monotonicMilliseconds()
+        return state.withLock { state in
             var batch = PendingBatch(revision: registry.revision + 1)
             for reading in readings {
                 let last = state.rows[reading.key]?.serial ?? state.deletedSerials[reading.key] ?? state.forgotten
                 guard last < serial else { continue }
                 if let value = reading.value {
-                    take(value, reading, serial, &state, &batch, now: now)
+                    take(value, reading, serial, &state, &batch, readAt: readAt)
                 } else {
                     state.deletedSerials[reading.key] = serial
                     if let row = state.rows.removeValue(forKey: reading.key) {
@@ -166,7 +168,10 @@ final class InstanceTable: Sendable {
             for reading in readings {
                 if let row = state.rows[reading.key] { state.deadlines.add(reading.key, at: row.deadline) }
             }
-            for (lease, remaining) in batch.leases { updateLease(lease, remaining) }
+            // A deadline that is too late would make an expiry look like a delete.
+            for (lease, remaining) in batch.leases {
+                updateLease(lease, remaining - (clock.monotonicMilliseconds() - readAt))
+            }
             return receipt
         }
     }
@@ -182,7 +187,7 @@ final class InstanceTable: Sendable {
 
     private func take(
         _ value: [UInt8], _ reading: Reading, _ serial: UInt64, _ state: inout State, _ batch: inout PendingBatch,
-        now: Moment
+        readAt: Int64
     ) {
         let hash = FNV1a(value).value
         let known = state.rows[reading.key]
@@ -194,7 +199,7 @@ final class InstanceTable: Sendable {
         }
         // Assume the full lease if there is no expiry yet, because Amalgam8 sets it with a second command.
         let assumed = row.lease.flatMap { $0.suspendedSince == nil ? $0.milliseconds : nil }
-        let deadline = (reading.remaining ?? assumed).map { now.monotonic + $0 } ?? .max
+        let deadline = (reading.remaining ?? assumed).map { readAt + $0 } ?? .max
         let isRenewed = reading.remaining != nil && abs(deadline - row.deadline) > Self.tolerance
         if let lease = row.lease, known?.hash != hash || isRenewed {
             batch.leases.append((lease, remaining: reading.remaining ?? lease.milliseconds))

@@ -235,6 +235,7 @@ final class RedisFollower: Sendable {
             let page = Array(keys[start..<min(start + Self.pageKeys, keys.count)])
             let answers = try await connection.send(
                 [RESPCommand("MGET", page)] + page.map { RESPCommand("PTTL", [$0]) })
+            let readAt: Int64 = clock.monotonicMilliseconds()
             for case .refusal(let refusal) in answers.values { throw .refused(refusal) }
             guard let values = answers.values.first?.elements, values.count == page.count else {
                 throw .lost("the MGET response does not have one value per key")
@@ -243,7 +244,7 @@ final class RedisFollower: Sendable {
                 InstanceTable.Reading(
                     key: page[index], value: values[index], lifetime: answers.values[index + 1])
             }
-            table.take(try await evidence.explain(readings, over: connection), serial: answers.serial)
+            table.take(try await evidence.explain(readings, over: connection), serial: answers.serial, readAt: readAt)
         }
     }
 }
