@@ -2,6 +2,7 @@
 
 import base64
 import json
+import signal
 import time
 import urllib.request
 from concurrent.futures import ThreadPoolExecutor
@@ -193,6 +194,20 @@ class RedisTest(Removals, stores.Redis):
         self.store.wait()
         self.start_store("--dir", directory)
         self.expect_down({"new": "lost"})
+
+    def test_an_outage_removes_no_instance_that_only_the_second_node_to_return_has(self):
+        first, second = self.nodes
+        first.freeze()
+        for name in ("live", "deleted"):
+            second.register(name, "10.0.0.1:80", instance_id=name, ttl=6)
+        second.call("DELETE", "/api/v1/instances/deleted")
+        with dropping(HOSTS[1]):
+            self.wait_until_expired("live")
+            first.process.send_signal(signal.SIGCONT)
+            self.wait_until_writable(first)
+        self.expect("live", "10.0.0.1")
+        self.assertEqual(removals(second), {"deleted": "deregistered"})
+        self.assertEqual(first.addresses("deleted"), [])
 
     def test_evictions(self):
         self.add("web", ttl=600)

@@ -12,7 +12,7 @@ import Synchronization
 final class ChangeMarks: Sendable {
     static let maxCount: Int = 100_000
     /// Covers a scan interval, the scan itself and `StoreOutage.slackMilliseconds`.
-    private static let retentionMilliseconds: Int64 = 10_000
+    static let retentionMilliseconds: Int64 = 10_000
     private static let keysPerRemoval: Int = 5_000
 
     private struct State {

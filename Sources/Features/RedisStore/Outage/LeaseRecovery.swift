@@ -4,7 +4,8 @@ import RegistryStore
 /// Restarts the leases after an outage, and writes back the keys that expired during it.
 ///
 /// That takes one transaction, which also renews the contact mark and fails if another node does so first. No node
-/// therefore reads half of the result, or accepts a delete before it.
+/// therefore reads half of the result, or accepts a delete before it. The nodes that return soon afterwards add the keys
+/// that the first one lacked, such as the last registrations before the outage.
 struct LeaseRecovery: Sendable {
     private struct Plan: Sendable {
         /// The keys that may have a lease.
@@ -15,6 +16,9 @@ struct LeaseRecovery: Sendable {
         let saved: @Sendable (Int) -> SavedLease?
     }
 
+    /// A key's value and its change mark.
+    private typealias Stored = (value: [UInt8]?, mark: RESPValue)
+
     let client: RESPClient
     let table: InstanceTable
     let registry: Registry
@@ -24,6 +28,8 @@ struct LeaseRecovery: Sendable {
     /// Stays within `RESPLimits.values`, because `EXEC` has a reply for each key.
     static let maxKeys: Int = 1_000_000
     private static let pageKeys: Int = 500
+    /// Holds the length of the last outage in milliseconds, for as long as the deletes since then have their marks.
+    private static let lengthKey: [UInt8] = Array("regdns:outage".utf8)
     /// How long before its known deadline a key may expire, on a new master whose clock is ahead.
     private static let toleranceMilliseconds: Int64 = 2_000
     /// A renewal this long after the last contact shows that a node without the contact mark has been serving.
@@ -42,6 +48,30 @@ struct LeaseRecovery: Sendable {
         }
     }
 
+    /// Writes back the expired keys that another node's recovery has omitted, and returns how many there were.
+    func complete(over connection: RESPConnection, lastContact: Moment) async throws(RESPError) -> Int {
+        let replies: [RESPValue] = try await connection.send(
+            [RESPCommand("GET", [Self.lengthKey]), RESPCommand("PTTL", [Self.lengthKey])]
+        ).values
+        guard let length = replies.first?.string.flatMap({ Int32($0) }), let left = replies.last?.number,
+            (0...ChangeMarks.retentionMilliseconds).contains(left)
+        else { return 0 }
+        let idle: Int64 = Int64(length) + ChangeMarks.retentionMilliseconds - left
+        guard StoreOutage.recovery(idle: idle, away: clock.monotonicMilliseconds() - lastContact.monotonic) == .restore
+        else { return 0 }
+        let keys: [InstanceTable.LeasedKey] = table.leasedKeys()
+        var count: Int = 0
+        for start in stride(from: 0, to: keys.count, by: Self.pageKeys) {
+            let page: [InstanceTable.LeasedKey] = Array(keys[start...].prefix(Self.pageKeys))
+            let stored: [Stored] = try await read(page.map(\.key), over: connection)
+            let commands: [RESPCommand] = zip(page, stored).compactMap { leased, stored in
+                stored.value == nil ? restoration(saved(leased, renewedAt: lastContact.unix), mark: stored.mark) : nil
+            }
+            if !commands.isEmpty { count += try await connection.send(commands).values.count { $0.string == "OK" } }
+        }
+        return count
+    }
+
     /// Returns mirrored leases as a `PartingCopy`, or nil if that would exceed `maxBytes`.
     func partingCopy(of keys: [InstanceTable.LeasedKey], maxBytes: Int) -> [UInt8]? {
         let now: Moment = clock.now
@@ -53,6 +83,7 @@ struct LeaseRecovery: Sendable {
         over connection: RESPConnection, reading main: RESPConnection, lastContact: Moment?
     ) async throws(RESPError) -> Int? {
         _ = try await connection.call(RESPCommand("WATCH", [StoreContact.key]))
+        let startedAt: Int64 = clock.monotonicMilliseconds()
         guard let idle = try await StoreContact.idleMilliseconds(over: connection),
             let plan = try await plan(afterIdle: idle, lastContact: lastContact, reading: main)
         else { return nil }
@@ -61,16 +92,13 @@ struct LeaseRecovery: Sendable {
         var restoredCount = 0
         for start in stride(from: 0, to: count, by: Self.pageKeys) {
             let page = Array(plan.keys[start..<min(start + Self.pageKeys, count)])
-            let reply = try await main.call(RESPCommand("MGET", page + page.map(ChangeMarks.key)))
-            guard let values = reply.elements, values.count == 2 * page.count else {
-                throw .lost("the MGET response does not have one value per key")
-            }
+            let stored: [Stored] = try await read(page, over: main)
             var commands: [RESPCommand] = []
             for (index, key) in page.enumerated() {
-                guard let value = values[index].bytes else {
-                    guard let saved = plan.saved(start + index), hasExpired(saved, mark: values[page.count + index])
+                guard let value = stored[index].value else {
+                    guard let command = plan.saved(start + index).flatMap({ restoration($0, mark: stored[index].mark) })
                     else { continue }
-                    commands.append(RESPCommand("SET", [key, saved.value], "PX \(saved.leaseMilliseconds) NX"))
+                    commands.append(command)
                     restoredCount += 1
                     continue
                 }
@@ -80,6 +108,9 @@ struct LeaseRecovery: Sendable {
             }
             for case .refusal(let refusal) in try await connection.send(commands).values { throw .refused(refusal) }
         }
+        let length: Int64 = idle + clock.monotonicMilliseconds() - startedAt
+        _ = try await connection.call(
+            RESPCommand("SET", [Self.lengthKey], "\(length) PX \(ChangeMarks.retentionMilliseconds)"))
         _ = try await connection.call(StoreContact.renewal)
         return try await connection.call(RESPCommand("EXEC")).elements == nil ? nil : restoredCount
     }
@@ -105,10 +136,20 @@ struct LeaseRecovery: Sendable {
         return Plan(keys: keys, contactAt: now.unix - idle) { copy[keys[$0]] }
     }
 
-    /// Returns whether a missing key has run out, as opposed to having been deleted.
-    private func hasExpired(_ saved: SavedLease, mark: RESPValue) -> Bool {
-        saved.deadline <= clock.monotonicMilliseconds() + Self.toleranceMilliseconds
-            && saved.registeredAt >= mark.string.flatMap { Int64($0) } ?? .min
+    private func read(_ keys: [[UInt8]], over connection: RESPConnection) async throws(RESPError) -> [Stored] {
+        let reply: RESPValue = try await connection.call(RESPCommand("MGET", keys + keys.map(ChangeMarks.key)))
+        guard let values = reply.elements, values.count == 2 * keys.count else {
+            throw .lost("the MGET response does not have one value per key")
+        }
+        return keys.indices.map { (values[$0].bytes, values[keys.count + $0]) }
+    }
+
+    /// Returns the command that writes a missing key back, or nil if it was deleted instead of having run out.
+    private func restoration(_ saved: SavedLease, mark: RESPValue) -> RESPCommand? {
+        guard saved.deadline <= clock.monotonicMilliseconds() + Self.toleranceMilliseconds,
+            saved.registeredAt >= mark.string.flatMap({ Int64($0) }) ?? .min
+        else { return nil }
+        return RESPCommand("SET", [saved.key, saved.value], "PX \(saved.leaseMilliseconds) NX")
     }
 
     /// Returns the length of a value's running lease, or 0, and the time of its last renewal if it has one. The value

@@ -129,9 +129,12 @@ final class StoreContact: Sendable {
             logger.notice(
                 "restarted the leases after an outage of the store",
                 metadata: ["duration_ms": "\(idle)", "count": "\(count)"])
-        } else if idle ?? .max >= StoreOutage.pollMilliseconds {
-            _ = try await connection.call(Self.renewal)
+            return true
         }
+        if let lastContact, clock.monotonicMilliseconds() - lastContact.monotonic >= StoreOutage.minMilliseconds {
+            counters.restoredLeases.count(try await recovery.complete(over: connection, lastContact: lastContact))
+        }
+        if idle ?? .max >= StoreOutage.pollMilliseconds { _ = try await connection.call(Self.renewal) }
         return true
     }
 
