@@ -45,6 +45,7 @@ list_stages() {
     "$1" crash 20 "${release[@]}" CRASH_ROUNDS=20 "${suites[@]}" crash
     "$1" chaos 45 scripts/chaos.sh "$counts"
     "$1" drills 25 scripts/drills.sh "$counts"
+    "$1" large 40 scripts/large-fleet.sh "$counts"
     "$1" sim 25 scripts/sim.sh 2000 "$counts"
     "$1" scale 25 env NODES=250 scripts/sim.sh 1 "$counts"
     "$1" soak 45 scripts/soak.sh "$counts"
