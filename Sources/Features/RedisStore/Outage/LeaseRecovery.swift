@@ -4,8 +4,8 @@ import RegistryStore
 /// Restarts the leases after an outage, and writes back the keys that expired during it.
 ///
 /// That takes one transaction, which also renews the contact mark and fails if another node does so first. No node
-/// therefore reads half of the result, or accepts a delete before it. The nodes that return soon afterwards add the keys
-/// that the first one lacked, such as the last registrations before the outage.
+/// therefore reads half of the result, or accepts a delete before it. The nodes that return soon afterwards add the
+/// keys that the first one lacked, such as the last registrations before the outage.
 struct LeaseRecovery: Sendable {
     private struct Plan: Sendable {
         /// The keys that may have a lease.
