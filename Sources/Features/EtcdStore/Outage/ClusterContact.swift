@@ -17,6 +17,8 @@ final class ClusterContact: Sendable {
         var awaitsList = false
         /// Whether the mirror has had a lease. Without one, the mark is not created.
         var hasLeases = false
+        /// Whether the cluster had the mark when this node last read it.
+        var hasMark: Bool = false
         /// Whether the mirror has been loaded. Until then the node accepts no heartbeat, and leaves the mark alone.
         var hasListed = false
         var isStopping: Bool = false
@@ -60,6 +62,18 @@ final class ClusterContact: Sendable {
     }
 
     func noteLeases() { state.withLock { $0.hasLeases = recoversLeases } }
+
+    /// Creates the mark if there is none. Call it before granting a lease, because an outage may begin before the poll.
+    func requireMark() async throws(RegistryError) {
+        guard recoversLeases, !state.withLock({ $0.hasMark }) else { return }
+        do throws(GRPCStatus) {
+            try await grantMark(timeout: recovery.deadline)
+        } catch {
+            // Another node may have been faster. Any other refusal also applies to the caller's grant.
+            if error.meansNoResponse { throw RegistryError(error) }
+        }
+        state.withLock { $0.hasMark = true }
+    }
 
     func noteList() {
         state.withLock { state in
@@ -210,6 +224,7 @@ final class ClusterContact: Sendable {
     private func idleMilliseconds() async throws(GRPCStatus) -> Int64? {
         do throws(GRPCStatus) {
             let response: EtcdLeaseTimeToLiveResponse = try await recovery.timeToLive(of: mark)
+            state.withLock { $0.hasMark = response.ttl >= 0 }
             let seconds: Int64 = StoreOutage.markMilliseconds / 1_000
             // A new leader adds its election timeout to the lease.
             return response.ttl >= 0 ? max(0, seconds - response.ttl) * 1_000 - 500 : nil
@@ -223,11 +238,15 @@ final class ClusterContact: Sendable {
             guard idle >= StoreOutage.pollMilliseconds else { return }
             _ = try await recovery.keepAlives.renew(mark, until: now + StoreOutage.pollMilliseconds)
         } else if state.withLock({ $0.hasLeases }) {
-            var request = EtcdLeaseGrantRequest()
-            request.id = mark.rawValue
-            request.ttl = StoreOutage.markMilliseconds / 1_000
-            let _: EtcdLeaseGrantResponse = try await connection.call(
-                "/etcdserverpb.Lease/LeaseGrant", request, timeout: .milliseconds(StoreOutage.pollMilliseconds))
+            try await grantMark(timeout: .milliseconds(StoreOutage.pollMilliseconds))
         }
+    }
+
+    private func grantMark(timeout: Duration) async throws(GRPCStatus) {
+        var request = EtcdLeaseGrantRequest()
+        request.id = mark.rawValue
+        request.ttl = StoreOutage.markMilliseconds / 1_000
+        let _: EtcdLeaseGrantResponse = try await connection.call(
+            "/etcdserverpb.Lease/LeaseGrant", request, timeout: timeout)
     }
 }

@@ -273,6 +273,7 @@ final class ClusterWriter: Sendable {
     }
 
     private func grant(_ wanted: [[UInt8]: Int64]) async throws(RegistryError) -> [[UInt8]: Granted] {
+        if !wanted.isEmpty { try await contact.requireMark() }
         var granted: [[UInt8]: Granted] = [:]
         for (key, seconds) in wanted {
             do throws(RegistryError) {
