@@ -41,6 +41,7 @@ final class KeepAliveConnection: Sendable {
     typealias Answer = Result<Int64, GRPCStatus>
 
     private struct Waiter {
+        let since: Int64
         let until: Int64
         let promise: Promise<Answer>
     }
@@ -51,6 +52,8 @@ final class KeepAliveConnection: Sendable {
         var isReopening = false
         /// The number of token rejections since the last response.
         var refusals = 0
+        /// Whether a response has arrived since the last tick.
+        var hasResponded: Bool = false
         /// The pending renewals by lease ID. Callers that renew the same lease share one request.
         var waiting: [Int64: [Waiter]] = [:]
         /// The total number of waiters in `waiting`.
@@ -65,10 +68,15 @@ final class KeepAliveConnection: Sendable {
     /// The streams for `run` to read. A new one is added after each failure.
     private let streams: AsyncStream<AuthorizedStream>
     private let newStreams: AsyncStream<AuthorizedStream>.Continuation
+    /// The oldest pending renewals, whenever the stream has stopped responding.
+    private let stalls: AsyncStream<[Int64]>
+    private let newStalls: AsyncStream<[Int64]>.Continuation
 
     static let maxWaiters = 65_536
     /// After this many consecutive rejections, the cause is not an expired token.
     private static let maxRefusals = 3
+    /// How many leases are read for one stall.
+    private static let maxSuspects: Int = 32
     private static let tickTime: Duration = .milliseconds(250)
     private static let stopping = GRPCStatus(.unavailable, "stopping")
 
@@ -76,6 +84,7 @@ final class KeepAliveConnection: Sendable {
         self.connection = connection
         self.clock = clock
         (streams, newStreams) = AsyncStream.makeStream()
+        (stalls, newStalls) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }
 
     /// Renews a lease and returns its new TTL in seconds, or 0 if it no longer exists.
@@ -83,6 +92,7 @@ final class KeepAliveConnection: Sendable {
     /// - Parameter deadline: The deadline in monotonic milliseconds.
     func renew(_ lease: LeaseID, until deadline: Int64) async throws(GRPCStatus) -> Int64 {
         let promise = Promise<Answer>()
+        let waiter = Waiter(since: clock.monotonicMilliseconds(), until: deadline, promise: promise)
         let stream = try state.withLock { state throws(GRPCStatus) -> GRPCClientStream? in
             guard !state.isOver else { throw Self.stopping }
             guard state.count < Self.maxWaiters else {
@@ -90,7 +100,7 @@ final class KeepAliveConnection: Sendable {
             }
             if state.stream == nil, !state.isReopening { try open(&state) }
             let isFirst = state.waiting[lease.rawValue]?.isEmpty ?? true
-            state.waiting[lease.rawValue, default: []].append(Waiter(until: deadline, promise: promise))
+            state.waiting[lease.rawValue, default: []].append(waiter)
             state.count += 1
             return isFirst ? state.stream : nil
         }
@@ -119,8 +129,12 @@ final class KeepAliveConnection: Sendable {
     func run() async {
         await withDiscardingTaskGroup { group in
             group.addTask {
-                while (try? await Task.sleep(for: Self.tickTime)) != nil { self.expire() }
+                while (try? await Task.sleep(for: Self.tickTime)) != nil {
+                    self.expire()
+                    self.findStall()
+                }
             }
+            group.addTask { for await leases in self.stalls { await self.revokeExpired(among: leases) } }
             for await stream in streams { group.addTask { await self.read(stream) } }
         }
         state.withLock { $0.isOver = true }
@@ -172,6 +186,7 @@ final class KeepAliveConnection: Sendable {
     private func answered(_ lease: Int64) -> [Waiter] {
         state.withLock { state in
             state.refusals = 0
+            state.hasResponded = true
             let waiters = state.waiting.removeValue(forKey: lease) ?? []
             state.count -= waiters.count
             return waiters
@@ -190,6 +205,37 @@ final class KeepAliveConnection: Sendable {
             return state.waiting.values.flatMap { $0 }
         }
         for waiter in waiters { waiter.promise.fulfil(.failure(status)) }
+    }
+
+    private func findStall() {
+        let limit: Int64 = clock.monotonicMilliseconds() - Self.tickTime.milliseconds
+        let old: [(lease: Int64, since: Int64)] = state.withLock { state in
+            guard !exchange(&state.hasResponded, with: false) else { return [] }
+            return state.waiting.compactMap { lease, waiters in waiters.first.map { (lease, $0.since) } }
+        }
+        guard old.contains(where: { $0.since <= limit }) else { return }
+        newStalls.yield(old.sorted { $0.since < $1.since }.prefix(Self.maxSuspects).map(\.lease))
+    }
+
+    /// etcd holds the renewal of an expired lease, and all later ones on the stream, until it has revoked that lease.
+    /// After an outage, that can take a minute, because it revokes only 1,000 a second.
+    private func revokeExpired(among leases: [Int64]) async {
+        await withDiscardingTaskGroup { group in
+            for lease in leases {
+                group.addTask { [connection] in
+                    var query = EtcdLeaseTimeToLiveRequest()
+                    query.id = lease
+                    // If a call fails, the renewals time out. A TTL of 0 can still be most of a second.
+                    let left: EtcdLeaseTimeToLiveResponse? = try? await connection.call(
+                        "/etcdserverpb.Lease/LeaseTimeToLive", query, timeout: .seconds(1))
+                    guard let left, left.ttl < 0, left.grantedTtl > 0 else { return }
+                    var request = EtcdLeaseRevokeRequest()
+                    request.id = lease
+                    let _: EtcdLeaseRevokeResponse? = try? await connection.call(
+                        "/etcdserverpb.Lease/LeaseRevoke", request, timeout: .seconds(1))
+                }
+            }
+        }
     }
 
     private func expire() {
