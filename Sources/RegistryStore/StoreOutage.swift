@@ -25,6 +25,10 @@ package enum StoreOutage {
     package static let minMilliseconds: Int64 = 4_000
     /// How much earlier than the others a node may have had its last contact, because they poll at different times.
     package static let slackMilliseconds: Int64 = 3_000
+    /// Covers another node's connect timeout and reconnect delay, and the start of its recovery.
+    package static let reconnectMilliseconds: Int64 = 6_000
+    /// The reason in errors and in the status while this node recovers.
+    package static let recoveryReason: String = "restoring the leases after an outage of the store"
     /// How long the mark lasts. A longer outage is not compensated.
     package static let markMilliseconds: Int64 = 86_400_000
 
@@ -54,8 +58,6 @@ extension StoreOutage {
     /// not wait. Thread-safe.
     package final class StartupHold: Sendable {
         package static let reason: String = "waiting for another node to restore the leases after an outage"
-        /// Covers another node's connect timeout and reconnect delay, and the start of its recovery.
-        private static let waitMilliseconds: Int64 = 6_000
         /// The limit while a recovery seems to be running.
         private static let maxWaitMilliseconds: Int64 = 20_000
 
@@ -90,7 +92,7 @@ extension StoreOutage {
                 var wait = state.wait ?? (since: now, progressAt: now)
                 if seesProgress { wait.progressAt = now }
                 state.wait = wait
-                return now < min(wait.progressAt + Self.waitMilliseconds, wait.since + Self.maxWaitMilliseconds)
+                return now < min(wait.progressAt + reconnectMilliseconds, wait.since + Self.maxWaitMilliseconds)
             }
         }
     }

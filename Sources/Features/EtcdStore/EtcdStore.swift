@@ -112,7 +112,8 @@ package final class EtcdStore: Sendable {
         let now = clock.monotonicMilliseconds()
         return ExternalStoreStatus(
             phase: status.phase, endpoint: status.endpoint, hasContent: status.hasContent,
-            staleSeconds: status.staleSince.map { Double(max(0, now - $0)) / 1000 }, problem: status.problem,
+            staleSeconds: status.staleSince.map { Double(max(0, now - $0)) / 1000 },
+            problem: contact.activity ?? status.problem,
             revision: status.position, lacksRoom: status.lacksRoom,
             writeProblem: status.staleSince == nil ? probe.monitor.problem : nil,
             stillRenews: status.staleSince == nil && probe.isOutOfSpace)
@@ -159,7 +160,7 @@ extension EtcdStore: ExternalStore {
         let status: FollowerStatus = follower.currentStatus
         guard status.staleSince != nil, status.problem != nil, registry.entry(namespace: namespace, id: id) == nil
         else { return }
-        throw .unavailable(reason: "this node has lost contact with the etcd cluster", retryAfterSeconds: 1)
+        throw contact.unavailable
     }
 
     package func grantLease(

@@ -185,14 +185,12 @@ class Etcd(StoreTest):
             ("--store", "etcd", "--store-address", f"http://{host}:2379", "--etcd", "127.0.0.1:0") for host in HOSTS
         ]
 
-    def wait_for_mark(self):
-        def has_mark():
-            leases = self.etcdctl("lease", "list").splitlines()[1:]
-            return any("TTL(86400s)" in self.etcdctl("lease", "timetolive", lease) for lease in leases)
-
-        # Without the mark, the test fails later and for a clearer reason.
-        with suppress(AssertionError):
-            wait_for(has_mark, "the nodes have a contact mark", 5)
+    def restart_store(self, stop=signal.SIGTERM):
+        directory = Path(f"/proc/{self.store.pid}/cwd").resolve()
+        self.store.send_signal(stop)
+        self.store.wait(60)
+        self.spawn(*self.store.args, "--data-dir", directory / "default.etcd")
+        wait_for(lambda: self.etcdctl("get", "--write-out=json", "/"), "etcd responds")
 
     def fill(self):
         deadline = time.monotonic() + 60
@@ -220,9 +218,6 @@ class Redis(StoreTest):
         self.spawn("redis-server", directory / "conf", *flags)
         wait_for(lambda: self.redis("ping") == "PONG", "Redis responds")
         return [("--store", "redis", "--store-address", f"redis://regdns:s3cret@{host}") for host in HOSTS]
-
-    def wait_for_mark(self):
-        """A node writes it before it is ready."""
 
     def fill(self):
         self.redis("config", "set", "maxmemory", "1")

@@ -1,6 +1,7 @@
 """The recovery of more leases than fit in one etcd transaction."""
 
 import json
+import re
 import time
 import urllib.request
 
@@ -28,7 +29,6 @@ class EtcdTest(stores.Etcd):
     def register_many(self, count, **fields):
         """Returns how many keys the instances have."""
         self.register("first", "10.0.0.1")
-        self.wait_for_mark()
         for number in range(count):
             self.nodes[0].register("web", f"10.0.0.1:{number + 1}", ttl=15, **fields)
             if number % 20 == 19:
@@ -86,6 +86,22 @@ class EtcdTest(stores.Etcd):
         restored = len(self.stored())
         wait_for(lambda: len(self.stored()) > restored + 32 or self.is_synced(), "the second attempt has begun")
         self.finish_slowly(keys)
+
+    def test_a_recovery_reports_its_progress(self):
+        node = self.nodes[0]
+        self.nodes[1].kill()
+        self.lose(40)
+        progress = r"restoring the leases after an outage of the store \(\d+ of 4\d done\)"
+        while not self.is_synced():
+            # etcd runs only for moments, so that the recovery cannot pass unseen.
+            time.sleep(0.002)
+            with self.hung_store():
+                if re.search(progress, str(node.call("GET", "/api/v1/status"))):
+                    response = node.request("PUT", "/api/v1/instances/first/heartbeat")
+                    self.assertRegex(str(response), "503.*restoring the leases")
+                    wait_for(lambda: re.search(progress, node.log()), "the node logs its progress", 3)
+                    return
+        self.fail("the status showed no progress")
 
     def finish_slowly(self, keys):
         deadline = time.monotonic() + 17

@@ -73,7 +73,6 @@ class Removals:
 
     def test_a_node_that_was_cut_off_raises_no_alert_of_its_own(self):
         self.add("first", ttl=300)
-        self.wait_for_mark()
         for name in ("retired", "crashed"):
             self.add(name, ttl=5)
         self.expect("crashed", "10.0.0.1")

@@ -17,7 +17,6 @@ class RestartCases:
         super().setUp()
         self.register("leased", "10.0.0.1")
         self.expect("leased", "10.0.0.1")
-        self.wait_for_mark()
 
     def test_a_node_without_a_copy_leaves_the_recovery_to_another(self):
         first, second = self.nodes

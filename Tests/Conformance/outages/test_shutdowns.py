@@ -3,7 +3,6 @@
 import json
 import signal
 import time
-from pathlib import Path
 
 import stores
 from servers import enter_private_network, wait_for
@@ -21,7 +20,6 @@ class ShutdownCases:
             self.register(name, "10.0.0.1")
         self.expect("leased", "10.0.0.1")
         self.expect("deleted", "10.0.0.1")
-        self.wait_for_mark()
 
     def stop_all(self):
         for node in self.nodes:
@@ -126,11 +124,7 @@ class EtcdTest(ShutdownCases, stores.Etcd):
     def test_leases_are_restored_after_etcd_has_restarted_too(self):
         self.stop_all()
         self.wait_until_expired("leased")
-        directory = Path(f"/proc/{self.store.pid}/cwd").resolve()
-        self.store.terminate()
-        self.store.wait(60)
-        self.spawn(*self.store.args, "--data-dir", directory / "default.etcd")
-        wait_for(lambda: self.etcdctl("get", "--write-out=json", "/"), "etcd responds")
+        self.restart_store()
         self.start_all()
         self.assertEqual(self.resolved("leased"), [["leased"]] * 2)
 

@@ -24,7 +24,6 @@ class OutageCases:
         second.call("PUT", "/api/v1/instances/reported/checks/ttl", {"state": "passing"})
         self.expect("leased", "10.0.0.1")
         self.expect("reported", "10.0.0.2")
-        self.wait_for_mark()
         with self.always_resolving("leased", "reported"), outage:
             self.wait_for_leases()
         first.call("PUT", "/api/v1/instances/leased/heartbeat")
@@ -44,7 +43,6 @@ class OutageCases:
         self.register("deleted", "10.0.0.1")
         self.register("dead", "10.0.0.2")
         self.expect("dead", "10.0.0.2")
-        self.wait_for_mark()
         with dropping(HOSTS[0]):
             second.call("DELETE", "/api/v1/instances/deleted")
             self.expect("dead", nodes=[second])
@@ -139,7 +137,6 @@ class EtcdTest(OutageCases, stores.Etcd):
         self.etcdctl("put", "--lease", lease, "/skydns/local/skydns/raw/a", json.dumps({"host": "10.0.0.2"}))
         self.expect("agent", "10.0.0.1")
         self.expect("raw", "10.0.0.2")
-        self.wait_for_mark()
         with self.always_resolving("agent"), dropping(*HOSTS):
             wait_for(lambda: session not in self.etcdctl("get", "--prefix", "--keys-only", "/"), "the session ends", 60)
             self.wait_for_leases()
@@ -164,7 +161,6 @@ class EtcdTest(OutageCases, stores.Etcd):
         first.register("deleted", "10.0.0.1:80", instance_id="deleted", ttl=300)
         self.register("kept", "10.0.0.2")
         self.expect("kept", "10.0.0.2")
-        self.wait_for_mark()
 
         def has_its_lease():
             leases = json.loads(self.etcdctl("lease", "list", "--write-out=json"))["leases"]

@@ -90,7 +90,7 @@ actor Follower {
     private func handle(_ input: FollowerCore.Input) {
         var input = input
         // The next events may be the expiries of an outage, which only a new connection recovers from.
-        if core.isLive, contact.isOverdue {
+        if core.isLive || core.hasContent && core.phase == .listing, contact.isOverdue {
             let reason = "no response within \(connection.contactTime.limitMilliseconds / 1_000) s"
             input = .failed(GRPCStatus(.unavailable, reason), epoch: core.epoch)
         }
@@ -211,8 +211,10 @@ actor Follower {
                 try await contact.awaitRecovery { status.withLock { $0.problem = StoreOutage.StartupHold.reason } }
             }
             if core.hasContent, let revision = try await contact.revisionSeenByOthers() { missedThrough = revision }
-            let needsList = try await contact.resume(mirror: core.hasContent ? (core.clusterID, core.position) : nil)
-            if needsList { core.needsList = true }
+            let mirror = ClusterContact.Mirror(clusterID: core.clusterID, revision: core.position) {
+                await self.handle(.missed($0, epoch: epoch))
+            }
+            core.requireList(at: try await contact.resume(mirror: core.hasContent ? mirror : nil))
             handle(.connected(epoch: epoch))
         } catch {
             handle(.failed(error, epoch: epoch))
@@ -276,7 +278,7 @@ actor Follower {
             // Shutting down also closes the streams, which is not a loss.
             guard !Task.isCancelled else { return }
             counters.losses.count()
-            contact.hold.noteFailure()
+            contact.noteLoss(reason)
             guard status.withLock({ exchange(&$0.problem, with: reason) }) != reason else { return }
             let meanwhile = core.hasContent ? "serving cached data" : "responding with SERVFAIL"
             logger.warning(

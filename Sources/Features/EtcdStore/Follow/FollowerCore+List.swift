@@ -20,9 +20,18 @@ extension FollowerCore {
         var deletions: [[UInt8]: Int64] = [:]
     }
 
+    /// Makes a new connection start with a list at a recovery's revision, so that later deletes arrive as events.
+    mutating func requireList(at revision: Int64?) {
+        guard let revision else { return }
+        needsList = true
+        listRevision = hasContent && !historyChanged && revision >= position ? revision : 0
+    }
+
     mutating func startList(now: Int64) -> [Effect] {
         enterListing()
         var listing = Listing(next: Data(range.requestKey))
+        // If that revision has been compacted, the next attempt reads the latest.
+        listing.revision = exchange(&listRevision, with: 0)
         listing.isSerializable = !hasContent && now - startedAt >= timings.coldSerializable
         self.listing = listing
         return [.list(request(for: listing), isAudit: false, epoch: epoch)]

@@ -26,6 +26,8 @@ struct FollowerCore {
         case page(EtcdRangeResponse, isAudit: Bool, epoch: Int)
         case listFailed(GRPCStatus, isAudit: Bool, epoch: Int)
         case watched(EtcdWatchResponse, epoch: Int)
+        /// Complete revisions that follow `position`, which a recovery has read on the new connection.
+        case missed([EtcdEvent], epoch: Int)
         /// Time has passed.
         case tick
     }
@@ -96,6 +98,8 @@ struct FollowerCore {
     private var wakeAt: Int64 = 0
     /// Whether a list is required before the next watch.
     var needsList = true
+    /// The revision for the next list, or 0 for the latest.
+    var listRevision: Int64 = 0
     /// Whether the next list belongs to a different history than the mirrored content.
     var historyChanged = false
     var listing: Listing?
@@ -156,6 +160,9 @@ struct FollowerCore {
         case .watched(let response, let epoch):
             guard epoch == self.epoch, phase == .opening || phase == .watching else { return [] }
             return take(response, now: now, random: &random)
+        case .missed(let events, let epoch):
+            guard epoch == self.epoch, phase == .connecting else { return [] }
+            return [.apply(batches(of: events))]
         case .tick:
             return tick(now: now, random: &random)
         }

@@ -25,7 +25,7 @@ struct PartingCopy: Sendable {
     let recovery: LeaseRecovery
     let mark: LeaseID
 
-    private var key: [UInt8]? { recovery.keys.remote(LeaseRecovery.Fence.namespace, Self.name) }
+    private var key: [UInt8]? { recovery.keys.remote(RecoveryRecords.namespace, Self.name) }
 
     func leave() async throws(GRPCStatus) {
         let term = Int64(clamping: try await recovery.timeToLive(of: mark).header.raftTerm)
@@ -34,7 +34,7 @@ struct PartingCopy: Sendable {
 
     /// The revision of the record in the mirror, if there is one.
     var mirroredRevision: Int64? {
-        recovery.registry.entry(namespace: LeaseRecovery.Fence.namespace, key: Self.name)?.modRevision
+        recovery.registry.entry(namespace: RecoveryRecords.namespace, key: Self.name)?.modRevision
     }
 
     func discard(revision: Int64) async throws(GRPCStatus) { try await write(nil, ifRevision: revision) }
@@ -73,7 +73,8 @@ struct PartingCopy: Sendable {
         copy.registry = Registry(
             layout: own.layout, node: own.node, origin: 1, limits: own.limits, clock: recovery.clock, isMirror: true)
         let mirror = ClusterMirror(registry: copy.registry, keys: recovery.keys)
-        for lease in mirror.replace(try await leasedValues(revision), revision: revision, restarts: true).newLeases {
+        let values: [MirroredValue] = try await recovery.leasedValues(revision: revision)
+        for lease in mirror.replace(values, revision: revision, restarts: true).newLeases {
             guard let seconds = lease.encodedSeconds, seconds <= Self.maxRecognizedSeconds else { continue }
             // The deadline is unknown. With no time left, an ended lease counts as expired instead of revoked.
             copy.registry.setMirroredLease(lease, seconds: 0, of: seconds)
@@ -81,38 +82,10 @@ struct PartingCopy: Sendable {
         return copy
     }
 
-    private func leasedValues(_ revision: Int64) async throws(GRPCStatus) -> [MirroredValue] {
-        var request = EtcdRangeRequest()
-        request.key = Data(recovery.keys.range.requestKey)
-        request.rangeEnd = Data(recovery.keys.range.requestEnd)
-        request.revision = revision
-        request.limit = 1_000
-        var values: [MirroredValue] = []
-        var room: Int = recovery.registry.limits.maxMemoryBytes
-        while values.count < recovery.registry.limits.maxEntries, room > 0 {
-            do throws(GRPCStatus) {
-                let page: EtcdRangeResponse = try await recovery.connection.call(
-                    "/etcdserverpb.KV/Range", request, timeout: Follower.pageTimeout)
-                for pair in page.kvs where pair.lease != 0 {
-                    values.append(MirroredValue(pair))
-                    room -= pair.key.count + pair.value.count
-                }
-                guard page.more, let last = page.kvs.last else { break }
-                request.key = last.key + [0]
-            } catch  where error.code == .resourceExhausted && request.limit > 1 {
-                request.limit /= 2
-            }
-        }
-        return values
-    }
-
     private func wereRenewed(_ leases: [LeaseID], within idle: Int64) async throws(GRPCStatus) -> Bool {
-        let sample = Array(leases.prefix(LeaseRecovery.concurrency))
-        let results = try await recovery.concurrently(sample) { (lease) async throws(GRPCStatus) -> Bool in
-            let left: EtcdLeaseTimeToLiveResponse = try await recovery.timeToLive(of: lease)
-            return left.ttl > 0 && left.grantedTtl &- left.ttl < (idle - StoreOutage.pollMilliseconds) / 1_000
+        try await recovery.sample(leases).contains { left in
+            left.ttl > 0 && left.grantedTtl &- left.ttl < (idle - StoreOutage.pollMilliseconds) / 1_000
         }
-        return results.contains(where: \.value)
     }
 
     /// Returns the record with the cluster's current Raft term.
