@@ -66,7 +66,8 @@ package final class RedisStore: Sendable {
         let now = clock.monotonicMilliseconds()
         return ExternalStoreStatus(
             phase: status.phase, endpoint: client.server, hasContent: status.hasContent,
-            staleSeconds: status.staleSince.map { Double(max(0, now - $0)) / 1000 }, problem: status.problem,
+            staleSeconds: status.staleSince.map { Double(max(0, now - $0)) / 1000 },
+            problem: contact.recoveryProgress ?? status.problem,
             revision: registry.revision, lacksRoom: table.lacksRoom, writeProblem: contact.writes.problem,
             stillRenews: status.staleSince == nil && contact.isFull, lacksExpiredEntries: status.lacksExpiredEntries,
             dataLoss: contact.evidence.evictions.problem, warning: contact.evidence.evictions.warning)

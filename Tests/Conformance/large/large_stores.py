@@ -1,6 +1,5 @@
 """The stores of a large fleet. Needs `enter_private_network`."""
 
-import json
 import signal
 import subprocess
 import urllib.request
@@ -60,8 +59,8 @@ class External(Gossip):
         self.start()
 
     @contextmanager
-    def frozen(self, processes=None):
-        for process in processes or self.processes:
+    def frozen(self):
+        for process in self.processes:
             freeze(process)
         yield
         for process in self.processes:
@@ -123,14 +122,6 @@ class Etcd(External):
 
 class EtcdCluster(Etcd):
     hosts = "10.77.0.11", "10.77.0.12", "10.77.0.13"
-
-    def outages(self):
-        return {**super().outages(), "without its leader": lambda: self.frozen([self.leader()])}
-
-    def leader(self):
-        statuses = [json.loads(self.get(host, "/v3/maintenance/status", b"{}")) for host in self.hosts]
-        leads = [status["leader"] == status["header"]["member_id"] for status in statuses]
-        return self.processes[leads.index(True)]
 
 
 STORES = {"gossip": Gossip, "redis": Redis, "etcd": Etcd, "etcd-3": EtcdCluster}

@@ -1,4 +1,4 @@
-"""Outages of etcd that are hard to recognize or to recover from."""
+"""Outages of a store that are hard to recognize or to recover from."""
 
 import http.client
 import json
@@ -139,3 +139,19 @@ class EtcdTest(stores.Etcd):
                 self.assertRegex(str(node.call("GET", "/api/v1/status")), "restor(e|ing) the leases")
         self.assertEqual(sum("restarted the leases" in node.log() for node in self.nodes), 1)
         self.assertEqual(self.etcdctl("get", f"{RECORDS}/recovering"), "")
+
+
+class RedisTest(stores.Redis):
+    def test_errors_name_the_recovery(self):
+        node, count = self.nodes[0], 10_000
+        self.nodes[1].kill()
+        node.register("web", "10.0.0.1:80", instance_id="first", ttl=600)
+        copy = "for n = 1, ARGV[1] do redis.call('SET', KEYS[1] .. n, redis.call('GET', KEYS[1]), 'EX', 600) end"
+        self.redis("eval", copy, "1", "reg:ns:default:inst:first", str(count))
+        wait_for(lambda: node.request("GET", "/api/v1/services/web")[1]["instances"][count:], "all are loaded", 60)
+        with dropping(*HOSTS):
+            self.wait_until_stale(node, 2)
+        wait_for(lambda: "restoring the leases" in str(node.call("GET", "/api/v1/status")), "the status names it")
+        with self.hung_store():
+            response = node.request("PUT", "/api/v1/instances/first/heartbeat")
+        self.assertRegex(str(response), r"503.*restoring the leases.* of \d+ done")

@@ -1,5 +1,6 @@
 import RESP
 import RegistryStore
+import Synchronization
 
 /// Restarts the leases after an outage, and writes back the keys that expired during it.
 ///
@@ -16,6 +17,15 @@ struct LeaseRecovery: Sendable {
         let saved: @Sendable (Int) -> SavedLease?
     }
 
+    /// What a running recovery has done, for errors and the status.
+    final class Progress: Sendable {
+        private let current = Mutex<String?>(nil)
+
+        var text: String? { current.withLock { $0 } }
+
+        fileprivate func set(_ text: String?) { current.withLock { $0 = text } }
+    }
+
     /// A key's value and its change mark.
     private typealias Stored = (value: [UInt8]?, mark: RESPValue)
 
@@ -24,6 +34,7 @@ struct LeaseRecovery: Sendable {
     let registry: Registry
     let address: StoredInstance.Address
     let clock: RegistryClock
+    let progress = Progress()
 
     /// Stays within `RESPLimits.values`, because `EXEC` has a reply for each key.
     static let maxKeys: Int = 1_000_000
@@ -37,6 +48,7 @@ struct LeaseRecovery: Sendable {
 
     /// Returns how many keys were written back, or nil if the outage needs no recovery after all.
     func run(beside main: RESPConnection, lastContact: Moment?) async throws(RESPError) -> Int? {
+        defer { progress.set(nil) }
         let connection = try await client.another(beside: main)
         do throws(RESPError) {
             let count = try await transact(over: connection, reading: main, lastContact: lastContact)
@@ -92,6 +104,7 @@ struct LeaseRecovery: Sendable {
         var restoredCount = 0
         for start in stride(from: 0, to: count, by: Self.pageKeys) {
             let page = Array(plan.keys[start..<min(start + Self.pageKeys, count)])
+            progress.set("\(StoreOutage.recoveryReason): \(start) of \(count) done")
             let stored: [Stored] = try await read(page, over: main)
             var commands: [RESPCommand] = []
             for (index, key) in page.enumerated() {

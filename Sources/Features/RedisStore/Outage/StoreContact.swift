@@ -49,6 +49,9 @@ final class StoreContact: Sendable {
     /// Whether Redis is out of memory, but lets this node extend leases.
     var isFull: Bool { state.withLock { $0.isFull } }
 
+    /// Describes the recovery that this node is running.
+    var recoveryProgress: String? { recovery.progress.text }
+
     /// Returns the age of the mark, or nil if there is none.
     static func idleMilliseconds(over connection: RESPConnection) async throws(RESPError) -> Int64? {
         let remaining = try await connection.call(RESPCommand("PTTL", [key])).number ?? -1

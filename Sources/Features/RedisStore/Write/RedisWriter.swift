@@ -22,6 +22,7 @@ struct RedisWriter: Sendable {
         guard hasContent() else {
             throw .unavailable(reason: "the initial sync with Redis has not finished", retryAfterSeconds: 1)
         }
+        if let progress = contact.recoveryProgress { throw .unavailable(reason: progress, retryAfterSeconds: 1) }
         do throws(RESPError) {
             let connection = try client.connection()
             guard try await contact.confirm(over: connection, maxAge: maxAge) else {
