@@ -44,6 +44,13 @@ struct TableTests {
         #expect(content.isEmpty)
     }
 
+    @Test("The time that a new leader adds to a lease does not change its length")
+    func extendedLease() {
+        _ = table.replace([value("a", 2, lease: 9)], revision: 2, restarts: true)
+        table.registry.setMirroredLease(LeaseID(9), seconds: 34, of: 30)
+        #expect(table.registry.lease(LeaseID(9))?.lengthMilliseconds == 30_000)
+    }
+
     @Test("Duplicate events are dropped")
     func repetitions() {
         _ = table.replace([value("a", 5)], revision: 5, restarts: true)

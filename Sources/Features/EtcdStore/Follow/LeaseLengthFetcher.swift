@@ -146,7 +146,8 @@ extension Registry {
     /// Records a lease's remaining and granted seconds as reported by the cluster. Values that overflow are ignored.
     func setMirroredLease(_ lease: LeaseID, seconds: Int64, of granted: Int64) {
         let (left, overflow) = seconds.multipliedReportingOverflow(by: 1000)
-        let (length, tooLong) = max(granted, seconds).multipliedReportingOverflow(by: 1000)
+        // A new leader gives leases more time than their length.
+        let (length, tooLong) = (granted > 0 ? granted : seconds).multipliedReportingOverflow(by: 1000)
         guard !overflow, !tooLong else { return }
         setMirroredLease(lease, lengthMilliseconds: length, remainingMilliseconds: left)
     }
