@@ -22,6 +22,8 @@ from large_observer import Observer
 from large_stores import STORES
 from servers import Server, enter_private_network, wait_for
 
+COMPARED_INSTANCES = 2_000
+
 
 def cpu_seconds(processes):
     stats = (Path(f"/proc/{process.pid}/stat").read_text().rsplit(")", 1)[1].split() for process in processes)
@@ -162,19 +164,27 @@ class Run:
         return not self.judge.faults
 
 
+def compare_load(options):
+    """Returns whether etcd receives no more requests than from the earlier release, which may be a debug build."""
+    options.instances = min(options.instances, COMPARED_INSTANCES)
+    rates = []
+    for binary in (os.environ["REGDNS"], options.old):
+        print(f"etcd with {options.instances} instances and {binary}", flush=True)
+        os.environ["REGDNS"] = binary
+        run = Run("etcd", options)
+        rates.append(run.run(disrupts=False))
+        shutil.rmtree(run.directory)
+    if rates[0] > rates[1]:
+        print("  FAULT load: etcd receives more requests than from the earlier release")
+    return rates[0] <= rates[1]
+
+
 def run_store(store, options):
     enter_private_network()
     run = Run(store, options)
-    rate = run.run(disrupts=True)
-    if store == "etcd" and options.old:
-        print("etcd, with the earlier release", flush=True)
-        os.environ["REGDNS"] = options.old
-        old = Run(store, options)
-        old_rate = old.run(disrupts=False)
-        shutil.rmtree(old.directory)
-        if rate > old_rate:
-            run.judge.report("load", f"etcd receives {rate:.0f} requests per second instead of {old_rate:.0f}")
-    return run.verdict()
+    run.run(disrupts=True)
+    has_passed = run.verdict()
+    return (store != "etcd" or not options.old or compare_load(options)) and has_passed
 
 
 def main():
