@@ -115,7 +115,7 @@ import Testing
         server.registry.mirror([.put(value)], revision: 2, restarts: true)
         func ttl() throws -> UInt32? { try server.sendQuery("web.skydns.local", .a).answers.first?.ttl }
         let known = try ttl()
-        #expect(known == server.view.configuration.ttl, "the lease is unknown, so the configured TTL applies")
+        #expect(known == 1, "the lease is unknown, and may be the shortest")
         server.registry.setMirroredLease(lease, lengthMilliseconds: 200_000, remainingMilliseconds: 150_000)
         #expect(try ttl() == 150)
         server.advance(seconds: 151)
