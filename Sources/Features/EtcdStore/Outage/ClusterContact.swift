@@ -264,7 +264,12 @@ final class ClusterContact: Sendable {
             guard seen.fenceRevision <= mirror.revision else {
                 await catchUp(mirror)
                 state.withLock { $0.listRevision = seen.fenceRevision }
-                guard try await isUnattended(after: reading) else { return nil }
+                guard try await isUnattended(after: reading) else {
+                    // The node that has renewed the mark meanwhile may have written a later fence first.
+                    let latest: Int64 = try await records.read().fenceRevision
+                    state.withLock { $0.listRevision = max(latest, seen.fenceRevision) }
+                    return nil
+                }
                 // Another outage began before this node had listed the result of that recovery.
                 let copy: LeaseRecovery = try await partingCopy.load(revision: seen.fenceRevision)
                 let base = Mirror(clusterID: mirror.clusterID, revision: seen.fenceRevision) { _ in }
