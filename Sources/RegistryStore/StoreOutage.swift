@@ -46,8 +46,7 @@ extension Registry {
     /// Returns whether an entry's lease measures heartbeats, as that of an instance or a TTL check does. The lease of a
     /// session or a plain key may guard a lock, which must stay ended once its store has ended it.
     package func awaitsHeartbeats(_ entry: Entry) -> Bool {
-        entry.lease != nil
-            && (entry.isVisibleInstance || entry.namespace.kind == .health || limits.apis.isHeartbeat(entry))
+        entry.lease != nil && (entry.isVisibleInstance || limits.apis.isHeartbeat(entry.key, in: entry.namespace))
     }
 }
 

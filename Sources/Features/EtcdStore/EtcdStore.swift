@@ -18,6 +18,7 @@ package final class EtcdStore: Sendable {
     private let leases: LeaseLengthFetcher
     private let keepAlives: KeepAlivePool
     private let contact: ClusterContact
+    private let temporaryLeases: TemporaryLeases
     private let probe: WriteProbe
     private let follower: Follower
     private let writer: ClusterWriter
@@ -43,16 +44,16 @@ package final class EtcdStore: Sendable {
         contact = ClusterContact(
             recovery: recovery, hold: hold ?? StoreOutage.StartupHold(clock: clock), configuration: configuration,
             counters: counters, logger: logger)
+        temporaryLeases = TemporaryLeases(recovery: recovery)
         probe = WriteProbe(
             monitor: StoreWriteMonitor(clock: clock), connection: connection, deadline: configuration.writeDeadline)
         let follower = Follower(
             configuration, registry: registry, connection: connection, contact: contact, applied: applied,
-            leases: leases,
-            counters: counters, clock: clock, logger: logger)
+            leases: leases, temporaryLeases: temporaryLeases, counters: counters, clock: clock, logger: logger)
         self.follower = follower
         writer = ClusterWriter(
             configuration, registry: registry, connection: connection, applied: applied, keepAlives: keepAlives,
-            contact: contact, probe: probe, counters: counters, clock: clock,
+            contact: contact, temporaryLeases: temporaryLeases, probe: probe, counters: counters, clock: clock,
             hasContent: { follower.currentStatus.hasContent })
         link = ProxyLink(configuration, counters: counters) {
             let status = follower.currentStatus
@@ -84,6 +85,7 @@ package final class EtcdStore: Sendable {
             group.addTask { await self.keepAlives.run() }
             group.addTask { await self.leases.run() }
             group.addTask { await self.contact.run() }
+            group.addTask { await self.temporaryLeases.run { self.follower.currentStatus.staleSince == nil } }
             group.addTask { await self.probe.run() }
             group.addTask { await self.writer.run() }
             if self.proxiesCalls { group.addTask { await self.link.run() } }
@@ -129,7 +131,10 @@ package final class EtcdStore: Sendable {
         let held: MetricFamily = .gauge(
             "regdns_store_held_revisions", "Revisions of the etcd cluster that wait for the cause of a removal.",
             follower.currentStatus.heldRevisions)
-        return [waiting, watched, held] + counters.families()
+        let temporary: MetricFamily = .gauge(
+            "regdns_store_temporary_leases", "Leases in the etcd cluster that instances share after an outage.",
+            temporaryLeases.count)
+        return [waiting, watched, held, temporary] + counters.families()
     }
 
     /// Waits until the mirror shows every write to a range that the cluster has committed so far.

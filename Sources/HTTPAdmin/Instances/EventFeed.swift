@@ -138,7 +138,9 @@ package struct EventFeed: Sendable {
         send: HTTPResponse.Send
     ) async throws {
         var visible = batch.changesJoiningMoves.lazy.compactMap { change -> Event? in
-            guard change.namespace == namespace, change.contentChanged, let event = describe(change) else { return nil }
+            guard change.namespace == namespace, change.contentChanged, !change.isLeaseReplacement,
+                let event = describe(change)
+            else { return nil }
             return service.map(event.instance.service.isExactly) ?? true ? event : nil
         }.makeIterator()
         var next = visible.next()

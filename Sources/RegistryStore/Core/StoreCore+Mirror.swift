@@ -58,13 +58,17 @@ extension StoreCore {
         var draft = mirroredDraft(value, over: previous, in: index.namespace)
         if !draft.isSame { draft.shareStrings(in: index) }
         // Another client can choose any lease ID, so that only its store knows the length.
-        let length: Int64? = draft.storedValue == nil ? value.ownLeaseMilliseconds : nil
+        let isOwn: Bool = draft.storedValue == nil || limits.apis.isHeartbeat(value.key, in: index.namespace)
+        let length: Int64? = isOwn ? value.ownLeaseMilliseconds : nil
         guard let lease = acquireMirroredLease(value.lease, length: length, in: index, &mirror, of: previous, now: now)
         else {
             counters.remoteBeyondLimit += 1
             return refuse(previous, &mirror, &batch, now: now)
         }
         let isEqual = draft.isSame && previous?.lease == lease.id && previous != nil
+        let isRenewal: Bool =
+            draft.isSame && !isEqual && draft.storedValue == nil && previous?.lease != nil && lease.id != nil
+            && previous.map { leases.length($0.deadlineSlot) } == length
         let version: Version
         if let previous, isEqual {
             version = previous.version
@@ -97,7 +101,9 @@ extension StoreCore {
                 namespace: index.namespace, key: value.key, reason: reason)
         }
         batch.changes.append(
-            Change(kind: .write, previous: previous, current: current, contentChanged: !isEqual, version: version))
+            Change(
+                kind: .write, previous: previous, current: current, contentChanged: !isEqual, version: version,
+                isRenewal: isRenewal))
     }
 
     private func mirroredDraft(

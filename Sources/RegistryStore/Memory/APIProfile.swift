@@ -41,8 +41,10 @@ extension [APIProfile] {
         entry.isAPIRecord ? first { $0.recordKind == entry.namespace.kind }?.recordHealth(entry.key, value) : nil
     }
 
-    func isHeartbeat(_ entry: Entry) -> Bool {
-        contains { $0.heartbeatPrefix.map(entry.key.starts) == true && $0.recordKind == entry.namespace.kind }
+    /// Returns whether a key is a record that only regdns writes, and whose lease measures heartbeats.
+    func isHeartbeat(_ key: [UInt8], in namespace: Namespace) -> Bool {
+        namespace.kind == .health
+            || contains { $0.heartbeatPrefix.map(key.starts) == true && $0.recordKind == namespace.kind }
     }
 
     func releasesLock(_ entry: Entry) -> Bool {

@@ -11,8 +11,8 @@ package struct Change: Sendable {
     package let contentChanged: Bool
     /// The version of the operation: the tombstone's for a removal, and `current.version` for a write.
     package let version: Version
-    /// Whether only the lease's duration or owner changed, or only the instance ID (`isIDReassignment`). Watchers of
-    /// values need not be notified.
+    /// Whether only the lease changed, or only the instance ID (`isIDReassignment`). Watchers of values need not be
+    /// notified.
     package let isRenewal: Bool
     /// Whether a peer has brought back an entry that this node expired, with a write from before that expiry.
     package let revertsExpiry: Bool
@@ -44,6 +44,9 @@ package struct Change: Sendable {
 
     /// Whether the change is a side effect that only reassigned the instance ID.
     package var isIDReassignment: Bool { isRenewal && isSideEffect }
+
+    /// Whether an external store has only put a registration on another lease of the same length.
+    package var isLeaseReplacement: Bool { isRenewal && previous?.lease != current?.lease }
 
     /// Whether the change is a new operation, which has to be persisted and replicated.
     package var hasNewVersion: Bool { current == nil || previous?.version != current?.version }

@@ -8,6 +8,7 @@ import subprocess
 import threading
 import time
 import urllib.parse
+import urllib.request
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
@@ -23,6 +24,11 @@ def output(*command, **options):
     environment = {**os.environ, "ETCDCTL_API": "3"}
     result = subprocess.run(command, capture_output=True, text=True, timeout=30, env=environment, **options)
     return result.stdout.strip()
+
+
+def in_etcd(path, **body):
+    with urllib.request.urlopen(f"http://127.0.0.1:2379/v3/{path}", json.dumps(body).encode(), timeout=20) as response:
+        return json.load(response)
 
 
 @contextmanager

@@ -3,8 +3,10 @@
 import http.client
 import json
 import signal
+import socket
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
+from pathlib import Path
 
 import stores
 from servers import enter_private_network, wait_for
@@ -85,6 +87,18 @@ class EtcdTest(stores.Etcd):
         for node in self.nodes:
             self.wait_until_writable(node)
         self.etcdctl("lease", "revoke", f"{old['lease']:x}")
+        self.assertEqual(self.heartbeat(self.nodes[0])[0], 200)
+
+    def test_a_member_that_is_slow_to_start_has_not_paused(self):
+        directory = Path(f"/proc/{self.store.pid}/cwd").resolve()
+        self.store.kill()
+        wait_for(lambda: all("connection refused" in node.log() for node in self.nodes), "the nodes see it stop")
+        with socket.create_server(("0.0.0.0", 2379)):
+            wait_for(lambda: all("handshake timed out" in node.log() for node in self.nodes), "it seems to start")
+        self.spawn(*self.store.args, "--data-dir", directory / "default.etcd")
+        for node in self.nodes:
+            self.wait_until_writable(node)
+        self.assertEqual(sum(node.metric("regdns_store_restored_leases_total") for node in self.nodes), 0)
         self.assertEqual(self.heartbeat(self.nodes[0])[0], 200)
 
     def test_an_election_brings_nothing_back_while_another_node_serves(self):

@@ -1,16 +1,14 @@
 """Why an instance was removed, as each node on a store reports it, and the TTLs of leases that a node did not grant."""
 
 import base64
-import json
 import signal
 import time
-import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 
 import stores
 from servers import enter_private_network, wait_for
-from stores import HOSTS, dropping
+from stores import HOSTS, dropping, in_etcd
 
 
 def setUpModule():
@@ -27,11 +25,6 @@ def removals(node):
     entries = node.call("GET", "/api/v1/history?limit=1000")["entries"]
     events = ((change["name"], event["type"]) for e in entries for change in e["changes"] for event in change["events"])
     return {name.split("/")[0]: kind for name, kind in events if kind in ("expired", "deregistered")}
-
-
-def in_etcd(path, **body):
-    with urllib.request.urlopen(f"http://127.0.0.1:2379/v3/{path}", json.dumps(body).encode(), timeout=20) as response:
-        return json.load(response)
 
 
 def encoded(text):

@@ -6,7 +6,7 @@ struct ClusterMirror: Sendable {
     let keys: ClusterKeyMapping
 
     /// The longest lease whose length is taken from its ID. The low bits of nearly all of etcd's own IDs exceed it.
-    private static let maxEncodedSeconds: Int64 = 86_400
+    static let maxEncodedSeconds: Int64 = 86_400
 
     /// The result of an update.
     struct Outcome {

@@ -14,6 +14,7 @@ actor Follower {
     private let contact: ClusterContact
     private let applied: AppliedRevision
     private let leases: LeaseLengthFetcher
+    private let temporaryLeases: TemporaryLeases
     private let counters: StoreCounters
     private let clock: RegistryClock
     private let logger: Logger
@@ -45,8 +46,8 @@ actor Follower {
 
     init(
         _ configuration: EtcdStoreConfiguration, registry: Registry, connection: ClusterConnection,
-        contact: ClusterContact, applied: AppliedRevision, leases: LeaseLengthFetcher, counters: StoreCounters,
-        clock: RegistryClock, logger: Logger
+        contact: ClusterContact, applied: AppliedRevision, leases: LeaseLengthFetcher,
+        temporaryLeases: TemporaryLeases, counters: StoreCounters, clock: RegistryClock, logger: Logger
     ) {
         endpoints = configuration.endpoints.shuffled()
         let range = KeyRange(prefix: configuration.prefix)
@@ -60,6 +61,7 @@ actor Follower {
         self.contact = contact
         self.applied = applied
         self.leases = leases
+        self.temporaryLeases = temporaryLeases
         self.counters = counters
         self.clock = clock
         self.logger = logger
@@ -158,6 +160,7 @@ actor Follower {
 
     private func didApply(_ outcome: ClusterMirror.Outcome) {
         leases.fetch(for: outcome.newLeases)
+        temporaryLeases.note(outcome.newLeases)
         if !outcome.newLeases.isEmpty { contact.noteLeases() }
         guard outcome.refused > 0 else { return }
         counters.refusedKeys.count(outcome.refused)
@@ -197,15 +200,15 @@ actor Follower {
         case .send(let request, let stream):
             // If the send fails, the stream's reader gets the error.
             try? await stream.send(request)
-        case .connect(let endpoint, let epoch): await connect(to: endpoints[endpoint], epoch: epoch)
+        case .connect(let endpoint, let epoch): await connect(to: endpoint, epoch: epoch)
         case .list(let request, let isAudit, let epoch): await list(request, isAudit: isAudit, epoch: epoch)
         case .watch(let request, let epoch): await follow(request, epoch: epoch)
         }
     }
 
-    private func connect(to endpoint: EtcdStoreConfiguration.Endpoint, epoch: Int) async {
+    private func connect(to endpoint: Int, epoch: Int) async {
         do throws(GRPCStatus) {
-            try await connection.connect(to: endpoint)
+            try await connection.connect(to: endpoints[endpoint])
             counters.connects.count()
             if !core.hasContent {
                 try await contact.awaitRecovery { status.withLock { $0.problem = StoreOutage.StartupHold.reason } }
@@ -217,6 +220,7 @@ actor Follower {
             core.requireList(at: try await contact.resume(mirror: core.hasContent ? mirror : nil))
             handle(.connected(epoch: epoch))
         } catch {
+            contact.noteFailedConnection(to: endpoint, error)
             handle(.failed(error, epoch: epoch))
         }
     }
@@ -278,7 +282,7 @@ actor Follower {
             // Shutting down also closes the streams, which is not a loss.
             guard !Task.isCancelled else { return }
             counters.losses.count()
-            contact.noteLoss(reason)
+            contact.hold.noteFailure()
             guard status.withLock({ exchange(&$0.problem, with: reason) }) != reason else { return }
             let meanwhile = core.hasContent ? "serving cached data" : "responding with SERVFAIL"
             logger.warning(

@@ -6,13 +6,16 @@ import RegistryStore
 import Synchronization
 
 /// Reads each mirrored lease in the background. Its length limits TTLs, and a lease that ends before the deadline that
-/// was read has been revoked. Leases of unknown length come first.
+/// was read has been revoked. Leases of unknown length come first, and the others are read slowly, because all
+/// nodes get thousands of them at once after an outage.
 ///
 /// A client that renews its own lease in the cluster may deregister by revoking it, which leaves no other evidence.
-/// Only such leases are read again, in turn, when there is nothing else to read.
+/// Only such leases are read again, in turn.
 final class LeaseLengthFetcher: Sendable {
     private struct State {
         var queue = Deque<LeaseID>()
+        /// The leases whose length is known.
+        var slowQueue = Deque<LeaseID>()
         var queued: Set<LeaseID> = []
         /// The leases to read again, each with the monotonic time from which it is due.
         var watched = Deque<(lease: LeaseID, dueAt: Int64)>()
@@ -24,7 +27,7 @@ final class LeaseLengthFetcher: Sendable {
     private let clock: RegistryClock
     private let state = Mutex(State())
 
-    /// With `pause`, limits the rate to 1,000 first reads, or else 50 repeated ones, per second.
+    /// With `pause`, limits the reads per second to 1,000 for unknown lengths, or else 50 each for deadlines.
     private static let requestsPerRound: Int = 20
     private static let pause: Duration = .milliseconds(20)
     private static let maxSkipsPerRound: Int = 1_000
@@ -40,7 +43,7 @@ final class LeaseLengthFetcher: Sendable {
         self.clock = clock
     }
 
-    var waiting: Int { state.withLock { $0.queue.count } }
+    var waiting: Int { state.withLock { $0.queued.count } }
     var watched: Int { state.withLock { $0.watched.count } }
 
     func fetch(for leases: [LeaseID]) {
@@ -48,7 +51,7 @@ final class LeaseLengthFetcher: Sendable {
             let isUrgent: Bool = registry.lease(lease) == nil
             state.withLock { state in
                 guard state.queued.insert(lease).inserted else { return }
-                if isUrgent { state.queue.prepend(lease) } else { state.queue.append(lease) }
+                if isUrgent { state.queue.prepend(lease) } else { state.slowQueue.append(lease) }
             }
         }
     }
@@ -67,15 +70,20 @@ final class LeaseLengthFetcher: Sendable {
         }
     }
 
-    /// Skips the leases that are gone, and those that this node has just granted or renewed.
     private func nextRound() -> [LeaseID] {
+        let urgent: [LeaseID] = take(Self.requestsPerRound, from: \.queue)
+        return urgent.isEmpty ? take(1, from: \.slowQueue) + (nextWatched().map { [$0] } ?? []) : urgent
+    }
+
+    /// Skips the leases that are gone, and those that this node has just granted or renewed.
+    private func take(_ count: Int, from queue: WritableKeyPath<State, Deque<LeaseID>>) -> [LeaseID] {
         var leases: [LeaseID] = []
-        for _ in 0..<Self.maxSkipsPerRound where leases.count < Self.requestsPerRound {
-            guard let lease = next() else { break }
+        for _ in 0..<Self.maxSkipsPerRound where leases.count < count {
+            guard let lease = next(from: queue) else { break }
             let isOwn: Bool = registry.knownDeadline(of: lease) != 0 && !registry.hasForeignLength(lease)
             if registry.hasLease(lease), !isOwn { leases.append(lease) }
         }
-        return leases.isEmpty ? nextWatched().map { [$0] } ?? [] : leases
+        return leases
     }
 
     private func nextWatched() -> LeaseID? {
@@ -93,9 +101,9 @@ final class LeaseLengthFetcher: Sendable {
         }
     }
 
-    private func next() -> LeaseID? {
+    private func next(from queue: WritableKeyPath<State, Deque<LeaseID>>) -> LeaseID? {
         state.withLock { state in
-            guard let lease = state.queue.popFirst() else { return nil }
+            guard let lease = state[keyPath: queue].popFirst() else { return nil }
             state.queued.remove(lease)
             return lease
         }

@@ -34,6 +34,8 @@ final class ClusterContact: Sendable {
         var hasUnconfirmedRenewal: Bool = false
         /// Whether a member has accepted a connection and not responded since the last contact, as a paused one does.
         var hasSeenPause: Bool = false
+        /// The members that have refused a connection since the last contact. One that is starting looks paused too.
+        var stoppedMembers: Set<Int> = []
         /// Whether the mirror has had a lease. Without one, the mark is not created.
         var hasLeases = false
         /// Whether the cluster had the mark when this node last read it.
@@ -117,9 +119,13 @@ final class ClusterContact: Sendable {
         state.withLock { $0.hasMark = true }
     }
 
-    func noteLoss(_ reason: String) {
-        hold.noteFailure()
-        if reason.contains("handshake timed out") { state.withLock { $0.hasSeenPause = true } }
+    func noteFailedConnection(to member: Int, _ status: GRPCStatus) {
+        state.withLock { state in
+            if status.message.contains("connection refused") { state.stoppedMembers.insert(member) }
+            if status.message.contains("handshake timed out"), !state.stoppedMembers.contains(member) {
+                state.hasSeenPause = true
+            }
+        }
     }
 
     func noteList() {
@@ -221,6 +227,7 @@ final class ClusterContact: Sendable {
             state.contactTerm = state.latestTerm
             state.hasUnconfirmedRenewal = false
             state.hasSeenPause = false
+            state.stoppedMembers = []
             return state.listRevision
         }
     }

@@ -24,35 +24,64 @@ struct LeaseRecovery: Sendable {
 
     /// Compares the copy with the cluster.
     ///
-    /// - Returns: The leases that have the copy's keys now, and the copy's leases whose keys have expired.
+    /// - Returns: The copy's instances and checks whose keys the cluster has now, and those whose keys have expired.
     func survey() async throws(GRPCStatus) -> (stored: [LeaseReplacement], missing: [LeaseReplacement]) {
         let values: [MirroredValue] = try await leasedValues(revision: 0)
         var byLease: [LeaseID?: [MirroredValue]] = Dictionary(grouping: values, by: \.lease)
-        var stored: [LeaseReplacement] = []
-        var ended: [LeaseID] = []
-        for lease in heartbeatLeases() {
-            if let pairs = byLease.removeValue(forKey: lease) {
-                stored.append(LeaseReplacement(lease: lease, stored: pairs))
-            } else {
-                ended.append(lease)
-            }
-        }
         var leasesByKey: [[UInt8]: LeaseID] = [:]
-        for pair in byLease.values.joined() { leasesByKey[pair.key] = pair.lease }
+        for pair in values { leasesByKey[pair.key] = pair.lease }
+        let known: [(lease: LeaseID, hasEnded: Bool)] = heartbeatLeases().map { ($0, byLease[$0] == nil) }
+        var stored: [LeaseReplacement] = []
         var missing: [LeaseReplacement] = []
-        for lease in ended {
-            guard let entry = registry.keys(of: lease).first else { continue }
-            guard let current = leasesByKey[keys.remote(entry)] else {
-                if mayHaveExpired(lease) { missing.append(LeaseReplacement(lease: lease, stored: [])) }
-                continue
+        for (lease, hasEnded) in known {
+            let holders: [[Entry]]? = holders(of: lease)
+            func takeKeys(of current: LeaseID) {
+                guard let pairs = byLease.removeValue(forKey: current) else { return }
+                let parts: [[MirroredValue]] = holders != nil && pairs.count > 1 ? Self.byHolder(pairs) : [pairs]
+                stored += parts.map { LeaseReplacement(lease: current, keys: .stored($0), isShareable: holders != nil) }
             }
-            // An earlier attempt has replaced the lease, and may have been interrupted.
-            if current.encodedSeconds == lease.encodedSeconds, let pairs = byLease.removeValue(forKey: current) {
-                stored.append(LeaseReplacement(lease: current, stored: pairs))
+            takeKeys(of: lease)
+            for entries in holders ?? [registry.keys(of: lease)] {
+                if let current = entries.first.flatMap({ leasesByKey[keys.remote($0)] }) {
+                    // An earlier attempt may have replaced the lease, and been interrupted.
+                    if current.encodedSeconds == lease.encodedSeconds { takeKeys(of: current) }
+                } else if hasEnded, mayHaveExpired(lease) {
+                    missing.append(LeaseReplacement(lease: lease, keys: .expired(entries), isShareable: holders != nil))
+                }
             }
         }
         return (stored, missing)
     }
+
+    private static func byHolder(_ pairs: [MirroredValue]) -> [[MirroredValue]] {
+        Array(Dictionary(grouping: pairs) { SkyDNSMessage.aliasedKey($0.value) ?? $0.key }.values)
+    }
+
+    /// Returns each registration or TTL check that has the lease, followed by its aliases. Returns nil if the lease has
+    /// any other key, or its ID does not show its length.
+    func holders(of lease: LeaseID) -> [[Entry]]? {
+        guard lease.encodedSeconds ?? .max <= ClusterMirror.maxEncodedSeconds else { return nil }
+        var holders: [[Entry]] = []
+        var aliases: [[UInt8]: [Entry]] = [:]
+        for entry in registry.keys(of: lease) {
+            if awaitsHeartbeats(entry), !Self.isRaw(entry) {
+                holders.append([entry])
+            } else if entry.content == .opaque, let key = SkyDNSMessage.aliasedKey(registry.value(of: entry)) {
+                aliases[key, default: []].append(entry)
+            } else {
+                return nil
+            }
+        }
+        return aliases.isEmpty ? holders : holders.map { $0 + (aliases[keys.remote($0[0])] ?? []) }
+    }
+
+    private func awaitsHeartbeats(_ entry: Entry) -> Bool {
+        registry.awaitsHeartbeats(entry)
+            && (entry.namespace != RecoveryRecords.namespace || !Self.recordNames.contains(entry.key))
+    }
+
+    /// Returns whether an etcd client wrote the instance.
+    private static func isRaw(_ entry: Entry) -> Bool { entry.isVisibleInstance && entry.storedValue != nil }
 
     /// Returns whether an ended lease is short enough to restore and was due to expire by now, plus one call's timeout.
     /// One that ended earlier was revoked, because its instance was deleted or replaced.
@@ -65,12 +94,11 @@ struct LeaseRecovery: Sendable {
         var leases: Set<LeaseID> = []
         for namespace in registry.namespaces() {
             for entry in registry.range(namespace: namespace, lower: [], upper: nil).entries {
-                guard let lease = entry.lease, registry.awaitsHeartbeats(entry), let seconds = lease.encodedSeconds,
-                    entry.namespace != RecoveryRecords.namespace || !Self.recordNames.contains(entry.key)
+                guard let lease = entry.lease, awaitsHeartbeats(entry), let seconds = lease.encodedSeconds,
+                    // A value that an etcd client wrote has a lease of regdns only if it came through the v2 API.
+                    !Self.isRaw(entry) || registry.lease(lease)?.lengthMilliseconds == seconds * 1_000
                 else { continue }
-                // A value that an etcd client wrote has a lease of regdns only if it came through the v2 API.
-                let isRaw = entry.isVisibleInstance && entry.storedValue != nil
-                if !isRaw || registry.lease(lease)?.lengthMilliseconds == seconds * 1_000 { leases.insert(lease) }
+                leases.insert(lease)
             }
         }
         // The order of a set is random, so any part of the result is a sample.
@@ -159,15 +187,6 @@ struct LeaseRecovery: Sendable {
     /// Reads the first few leases.
     func sample(_ leases: [LeaseID]) async throws(GRPCStatus) -> [EtcdLeaseTimeToLiveResponse] {
         try await timesToLive(of: Array(leases.prefix(Self.sampleCount)))
-    }
-
-    func grant(replacing ended: LeaseID) async throws(GRPCStatus) -> LeaseID {
-        var request = EtcdLeaseGrantRequest()
-        request.ttl = ended.encodedSeconds ?? 1
-        request.id = LeaseID.random(encoding: request.ttl).rawValue
-        let response: EtcdLeaseGrantResponse = try await connection.call(
-            "/etcdserverpb.Lease/LeaseGrant", request, timeout: deadline)
-        return LeaseID(response.id)
     }
 
     /// Returns nil if the cluster rejects the transaction.

@@ -26,8 +26,8 @@ struct RecoveryAttempt {
 
     /// Each further round restores the leases that ended during the previous one.
     static let maxRounds: Int = 3
-    /// etcd subtracts this from the 128 operations of each nested transaction, which leaves room for all aliases.
-    private static let leasesPerTransaction: Int = 32
+    /// The most replacements that get a lease each. A grant is a write of its own, so more of them share leases.
+    private static let maxGrants: Int = 1_000
     /// A low estimate, which gives the time that a lease must have left to be renewed before it ends.
     private static let renewalsPerSecond: Int = 5_000
 
@@ -60,7 +60,8 @@ struct RecoveryAttempt {
             let refused: [LeaseReplacement] = try await replace(ending + restorable)
             guard !isSuperseded else { return }
             // A cluster that is out of space grants no lease, but renews those that it has.
-            try await running.renew(refused.filter { !$0.stored.isEmpty }.map(\.lease), with: recovery)
+            let renewable: [LeaseReplacement] = refused.filter { if case .stored = $0.keys { true } else { false } }
+            try await running.renew(renewable.leases, with: recovery)
             guard running.lostCount > lostCount || hasRejections else { return }
         }
     }
@@ -68,7 +69,7 @@ struct RecoveryAttempt {
     private func hasOutlasted(_ stored: [LeaseReplacement], idle: Int64) async throws(GRPCStatus) -> Bool {
         let limit: Int64 = (idle - StoreOutage.slackMilliseconds) / 1_000
         // A lease that the copy lacks was granted by another recovery.
-        let short: [LeaseID] = stored.map(\.lease).filter {
+        let short: [LeaseID] = stored.leases.filter {
             $0.encodedSeconds ?? limit < limit && recovery.registry.hasLease($0)
         }
         return try await recovery.sample(short).contains { $0.ttl > 0 }
@@ -78,9 +79,9 @@ struct RecoveryAttempt {
     /// replacing it, so a sample decides for all leases of one length.
     private func divide(
         _ leases: [LeaseReplacement], doomedSeconds: Int64
-    ) async throws(GRPCStatus) -> (alive: [LeaseID], ending: [LeaseReplacement]) {
+    ) async throws(GRPCStatus) -> (alive: [LeaseReplacement], ending: [LeaseReplacement]) {
         let groups: [Int64: [LeaseReplacement]] = Dictionary(grouping: leases) { $0.lease.encodedSeconds ?? 0 }
-        let samples: [LeaseID] = groups.values.flatMap { $0.prefix(LeaseRecovery.sampleCount).map(\.lease) }
+        let samples: [LeaseID] = groups.values.flatMap { $0.leases.prefix(LeaseRecovery.sampleCount) }
         let margin = Int64(leases.count / Self.renewalsPerSecond)
         var endingLengths: Set<Int64> = Set(groups.keys.filter { $0 <= doomedSeconds })
         for wave in samples.batches(of: LeaseRecovery.concurrency) {
@@ -90,14 +91,14 @@ struct RecoveryAttempt {
         }
         let sorted = groups.sorted { $0.key < $1.key }
         return (
-            sorted.filter { !endingLengths.contains($0.key) }.flatMap { $0.value.map(\.lease) },
+            sorted.filter { !endingLengths.contains($0.key) }.flatMap(\.value),
             sorted.filter { endingLengths.contains($0.key) }.flatMap(\.value)
         )
     }
 
-    private mutating func renew(_ leases: [LeaseID]) async throws(GRPCStatus) {
+    private mutating func renew(_ leases: [LeaseReplacement]) async throws(GRPCStatus) {
         for wave in leases.batches(of: LeaseRecovery.concurrency) {
-            try await running.renew(wave, with: recovery)
+            try await running.renew(wave.leases, with: recovery)
             advance(by: wave.count)
             try await running.keepAlive(with: recovery)
         }
@@ -106,66 +107,35 @@ struct RecoveryAttempt {
     /// Returns the replacements that did not happen.
     private mutating func replace(_ leases: [LeaseReplacement]) async throws(GRPCStatus) -> [LeaseReplacement] {
         var refused: [LeaseReplacement] = []
-        for wave in leases.batches(of: LeaseRecovery.concurrency) where !isSuperseded {
+        let sharing: Bool = leases.count > Self.maxGrants
+        for wave in leases.batches(of: LeaseRecovery.concurrency * (sharing ? 4 : 1)) where !isSuperseded {
             let grantedAt: Int64 = recovery.clock.monotonicMilliseconds()
-            let results: [Written] = try await recovery.concurrently(wave.batches(of: Self.leasesPerTransaction)) {
-                [recovery, fence] (batch) async throws(GRPCStatus) in
-                // A new lease that gets no keys expires.
-                let grants: [Grant] = try await recovery.concurrently(batch) { (old) async throws(GRPCStatus) in
-                    Grant(old: old, new: try await recovery.grant(replacing: old.lease))
-                }
-                return try await Self.write(grants, if: fence, with: recovery)
+            let results: [([LeaseReplacement], LeaseRecovery.Replaced)] = try await recovery.concurrently(
+                wave.batches(of: LeaseReplacement.maxPerTransaction)
+            ) { [recovery, fence] (batch) async throws(GRPCStatus) in
+                (batch, try await recovery.replace(batch, sharing: sharing, if: fence))
             }
-            let grants: [Grant] = results.flatMap(\.grants)
-            for grant in grants { running.add(grant.new, grantedAt: grantedAt) }
-            let replaced = Set(grants.map(\.old.lease))
-            refused += wave.filter { !replaced.contains($0.lease) }
-            replacedCount += grants.count
-            isSuperseded = results.contains(where: \.isSuperseded)
-            hasRejections = hasRejections || results.contains(where: \.hasRejections)
+            for (batch, result) in results {
+                for (old, new) in zip(batch, result.leases) {
+                    if let new { running.add(new, grantedAt: grantedAt) } else { refused.append(old) }
+                }
+                replacedCount += result.leases.count { $0 != nil }
+                isSuperseded = isSuperseded || result.isSuperseded
+                hasRejections = hasRejections || result.hasRejections
+            }
             advance(by: wave.count)
             try await running.keepAlive(with: recovery)
         }
         return refused
     }
 
-    private struct Grant {
-        let old: LeaseReplacement
-        let new: LeaseID
-    }
-
-    private struct Written {
-        /// The new leases that got their keys.
-        var grants: [Grant] = []
-        var isSuperseded: Bool = false
-        var hasRejections: Bool = false
-    }
-
-    private static func write(
-        _ grants: [Grant], if fence: EtcdCompare, with recovery: LeaseRecovery
-    ) async throws(GRPCStatus) -> Written {
-        guard !grants.isEmpty else { return Written() }
-        var request = EtcdTxnRequest()
-        request.compare = [fence]
-        request.success = grants.map { $0.old.operation(as: $0.new, of: recovery) }
-        if let response = try await recovery.transact(request) {
-            let written: [Grant] = zip(grants, response.responses).compactMap { $1.responseTxn.succeeded ? $0 : nil }
-            return Written(grants: written, isSuperseded: !response.succeeded)
-        }
-        guard grants.count > 1 else { return Written(hasRejections: true) }
-        // The values may be too large for one request.
-        var all = Written()
-        for half in grants.batches(of: (grants.count + 1) / 2) {
-            let part: Written = try await write(half, if: fence, with: recovery)
-            all.grants += part.grants
-            all.isSuperseded = all.isSuperseded || part.isSuperseded
-            all.hasRejections = all.hasRejections || part.hasRejections
-        }
-        return all
-    }
-
     private mutating func advance(by count: Int) {
         progress.done += count
         report(progress.done, progress.total)
     }
+}
+
+extension [LeaseReplacement] {
+    /// Their current leases, each once and in random order.
+    fileprivate var leases: [LeaseID] { [LeaseID](Set(map(\.lease))) }
 }

@@ -13,7 +13,7 @@ final class ClusterWriter: Sendable {
     private let keys: ClusterKeyMapping
     private let connection: ClusterConnection
     private let applied: AppliedRevision
-    private let keepAlives: KeepAlivePool
+    private let renewer: LeaseRenewer
     private let contact: ClusterContact
     private let probe: WriteProbe
     private let counters: StoreCounters
@@ -29,14 +29,14 @@ final class ClusterWriter: Sendable {
     private static let maxGrantAttempts = 4
     private static let maxUnusedLeases = 10_000
     /// How long a committed write waits for the mirror to catch up.
-    private static let catchUpMilliseconds: Int64 = 1_000
+    static let catchUpMilliseconds: Int64 = 1_000
     /// How long to wait for a deletion whose revision is not known.
     private static let unknownMilliseconds: Int64 = 100
 
     init(
         _ configuration: EtcdStoreConfiguration, registry: Registry, connection: ClusterConnection,
-        applied: AppliedRevision, keepAlives: KeepAlivePool, contact: ClusterContact, probe: WriteProbe,
-        counters: StoreCounters, clock: RegistryClock, hasContent: @escaping @Sendable () -> Bool
+        applied: AppliedRevision, keepAlives: KeepAlivePool, contact: ClusterContact, temporaryLeases: TemporaryLeases,
+        probe: WriteProbe, counters: StoreCounters, clock: RegistryClock, hasContent: @escaping @Sendable () -> Bool
     ) {
         self.registry = registry
         keys = ClusterKeyMapping(configuration)
@@ -44,7 +44,9 @@ final class ClusterWriter: Sendable {
         deleteMark = configuration.deleteMark
         self.connection = connection
         self.applied = applied
-        self.keepAlives = keepAlives
+        renewer = LeaseRenewer(
+            registry: registry, applied: applied, keepAlives: keepAlives, temporaryLeases: temporaryLeases,
+            counters: counters, clock: clock, deadline: deadline)
         self.contact = contact
         self.probe = probe
         self.counters = counters
@@ -98,8 +100,9 @@ final class ClusterWriter: Sendable {
             guard plan.operationCount <= WritePlan.maxOperations else {
                 throw .limitExceeded(limit: "intents", value: plan.operationCount, bound: WritePlan.maxOperations)
             }
-            for entry in plan.renewals { try await renew(entry) }
+            for entry in plan.renewals { try await renewer.renew(entry) }
             if plan.operationCount == 0 { return Receipt(revision: applied.revision, changes: []) }
+            if intents.count == 1, let receipt = try await repeatOnNewLease(plan) { return receipt }
             switch try await runOrRenew(plan, for: intents) {
             case .done(let receipt): return receipt
             case .conflict(let revision):
@@ -140,6 +143,20 @@ final class ClusterWriter: Sendable {
         case leaseNotFound(LeaseID)
     }
 
+    /// Handles a write that repeats an entry with a temporary lease like a heartbeat, which is cheaper for the cluster.
+    private func repeatOnNewLease(_ plan: WritePlan) async throws(RegistryError) -> Receipt? {
+        guard renewer.temporaryLeases.count > 0, let entry = plan.repeatedEntry(in: registry),
+            try await renewer.moveOffTemporaryLease(entry)?.hasMoved == true
+        else { return nil }
+        return Self.receipt(ofRepeating: registry.current(entry) ?? entry)
+    }
+
+    private static func receipt(ofRepeating entry: Entry) -> Receipt {
+        let change = Change(
+            kind: .write, previous: entry, current: entry, contentChanged: false, version: entry.version)
+        return Receipt(revision: entry.modRevision, changes: [change])
+    }
+
     /// Runs a plan. If the cluster is out of space, a heartbeat that repeats a registration only renews its lease.
     private func runOrRenew(_ plan: WritePlan, for intents: [Intent]) async throws(RegistryError) -> Attempt {
         do throws(RegistryError) {
@@ -152,24 +169,22 @@ final class ClusterWriter: Sendable {
                 registry: registry, connection: connection, applied: applied, keys: keys, clock: clock
             ).catchUp(with: KeyRange(lower: entry.key, upper: entry.key + [0]), in: entry.namespace)
             guard registry.entry(namespace: entry.namespace, key: entry.key)?.modRevision == entry.modRevision,
-                try await renewLease(lease) != nil
+                try await renewer.renew(lease) != nil
             else { throw error }
-            let change = Change(
-                kind: .write, previous: entry, current: entry, contentChanged: false, version: entry.version)
-            return .done(Receipt(revision: entry.modRevision, changes: [change]))
+            return .done(Self.receipt(ofRepeating: entry))
         }
     }
 
     private func run(_ plan: WritePlan) async throws(RegistryError) -> Attempt {
         for lease in plan.repeatedLeases {
-            guard try await renewLease(lease) != nil else { return .leaseNotFound(lease) }
+            guard try await renewer.renew(lease) != nil else { return .leaseNotFound(lease) }
         }
         for write in plan.writes.values {
             // Registering again with the existing lease renews that lease.
             guard case .put(_, .present(let lease, let key)) = write,
                 plan.changes.contains(where: { $0.current.map(keys.remote) == key })
             else { continue }
-            guard try await renewLease(lease) != nil else { return .leaseNotFound(lease) }
+            guard try await renewer.renew(lease) != nil else { return .leaseNotFound(lease) }
         }
         let leases = try await grant(plan.grants)
         let answer: EtcdTxnResponse
@@ -378,33 +393,13 @@ final class ClusterWriter: Sendable {
             throw .notFound(key: Array(id.utf8.prefix(registry.limits.maxKeyBytes)))
         }
         try contact.checkWritable()
-        try await renew(entry)
-    }
-
-    private func renew(_ entry: Entry) async throws(RegistryError) {
-        guard let lease = entry.lease else { return }
-        guard try await renewLease(lease) != nil else { throw .notFound(key: entry.key) }
+        try await renewer.renew(entry)
     }
 
     func keepAlive(_ lease: LeaseID, in namespace: Namespace) async throws(RegistryError) -> LeaseInfo {
         try check(lease, isOf: namespace)
-        guard let seconds = try await renewLease(lease) else { throw .unknownLease(lease) }
+        guard let seconds = try await renewer.renew(lease) else { throw .unknownLease(lease) }
         return info(lease, seconds: seconds, of: namespace)
-    }
-
-    /// Renews a lease and returns its new TTL in seconds, or nil if it no longer exists.
-    private func renewLease(_ lease: LeaseID) async throws(RegistryError) -> Int64? {
-        counters.renewals.count()
-        let seconds: Int64
-        do throws(GRPCStatus) {
-            seconds = try await keepAlives.renew(
-                lease, until: clock.monotonicMilliseconds() + deadline.milliseconds)
-        } catch {
-            throw RegistryError(error)
-        }
-        guard seconds > 0 else { return nil }
-        registry.setMirroredLease(lease, seconds: seconds, of: seconds)
-        return seconds
     }
 }
 

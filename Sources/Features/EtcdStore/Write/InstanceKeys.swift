@@ -53,6 +53,11 @@ extension Registry {
         return revisions() == before ? try result.get() : nil
     }
 
+    /// Returns the latest version of an entry, which may have moved to its other key.
+    func current(_ old: Entry) -> Entry? {
+        entry(namespace: old.namespace, key: old.namespace == .default ? currentKey(for: old.key) : old.key)
+    }
+
     /// Returns the default-namespace instance whose ID is the last component of `key`.
     private func instance(namedBy key: [UInt8]) -> Entry? {
         key.split(separator: UInt8(ascii: "/")).last.flatMap { entry(namespace: .default, id: KeyLayout.decode($0)) }

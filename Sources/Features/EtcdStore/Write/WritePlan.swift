@@ -312,12 +312,14 @@ struct WritePlan {
         }
     }
 
+    static func aliases(of entry: Entry, in registry: Registry) -> [Entry] {
+        aliasKeys(of: entry, in: registry).compactMap { registry.entry(namespace: .default, key: $0) }
+            .filter { isAlias($0, of: entry.key, in: registry) }
+    }
+
     private mutating func deleteAliases(of entry: Entry, besides retained: [[UInt8]] = [], in registry: Registry) {
-        for key in Self.aliasKeys(of: entry, in: registry) where !retained.contains(key) {
-            guard let existing = registry.entry(namespace: .default, key: key),
-                Self.isAlias(existing, of: entry.key, in: registry)
-            else { continue }
-            write(key, .delete)
+        for alias in Self.aliases(of: entry, in: registry) where !retained.contains(alias.key) {
+            write(alias.key, .delete)
         }
     }
 
