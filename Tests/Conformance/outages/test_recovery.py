@@ -95,6 +95,8 @@ class EtcdTest(stores.Etcd):
         wait_for(lambda: all("connection refused" in node.log() for node in self.nodes), "the nodes see it stop")
         with socket.create_server(("0.0.0.0", 2379)):
             wait_for(lambda: all("handshake timed out" in node.log() for node in self.nodes), "it seems to start")
+            # After a pause, a recovery replaces only the leases that are at most twice as long.
+            self.wait_until_stale(self.nodes[0], stores.LEASE // 2 + 1)
         self.spawn(*self.store.args, "--data-dir", directory / "default.etcd")
         for node in self.nodes:
             self.wait_until_writable(node)
