@@ -171,3 +171,22 @@ class RedisTest(stores.Redis):
         with self.hung_store():
             response = node.request("PUT", "/api/v1/instances/first/heartbeat")
         self.assertRegex(str(response), r"503.*restoring the leases.* of \d+ done")
+
+    def test_a_change_that_fails_does_not_stop_the_restoration(self):
+        self.nodes.pop().kill()
+        node, names = self.nodes[0], ("posted", "put")
+        for name in names:
+            self.register(name, "10.0.0.1")
+        self.expect("put", "10.0.0.1")
+
+        def change(name):
+            body = {"service_name": name, "endpoint": {"type": "tcp", "value": "10.0.0.1:81"}, "ttl": stores.LEASE}
+            if name == "put":
+                return node.request("PUT", "/api/v1/instances/put", body)[0]
+            return node.request("POST", "/api/v1/instances", {**body, "instance_id": name})[0]
+
+        with self.always_resolving(*names), self.hung_store(), ThreadPoolExecutor() as pool:
+            self.assertEqual(list(pool.map(change, names)), [503, 503])
+            self.wait_for_leases()
+        for name in names:
+            node.call("PUT", f"/api/v1/instances/{name}/heartbeat")

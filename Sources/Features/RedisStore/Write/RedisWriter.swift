@@ -73,8 +73,10 @@ struct RedisWriter: Sendable {
             if !keysToRead.isEmpty { batch = try translate(intents) }
             // Apply the built-in store's validation, as far as the mirror allows.
             _ = try registry.plan(intents)
-            try await markChanges(of: batch, over: connection)
+            try await mark(batch.writes.filter { $0.value == nil }, at: batch.now + 1, over: connection)
             let receipt = try await write(batch.writes, over: connection)
+            // The mark of a change that then fails would keep a recovery from restoring the unchanged instance.
+            try await mark(batch.writes.filter { $0.value != nil }, at: batch.now, over: connection)
             if intents.contains(where: \.putsInstance) { contact.writes.setDenial(nil) }
             return receipt
         } catch {
@@ -89,10 +91,10 @@ struct RedisWriter: Sendable {
     }
 
     /// Ignores refusals, because a user without access to the marks gets no recovery either.
-    private func markChanges(of batch: WriteBatch, over connection: RESPConnection) async throws(RegistryError) {
-        let marks = batch.writes.filter(\.needsMark).map {
-            contact.marks.mark($0.key, at: $0.value == nil ? batch.now + 1 : batch.now)
-        }
+    private func mark(
+        _ writes: [WriteBatch.Write], at time: Int64, over connection: RESPConnection
+    ) async throws(RegistryError) {
+        let marks: [RESPCommand] = writes.filter(\.needsMark).map { contact.marks.mark($0.key, at: time) }
         guard !marks.isEmpty else { return }
         do throws(RESPError) {
             _ = try await connection.send(marks)
