@@ -113,6 +113,24 @@ struct MirrorTests {
         #expect(registry.knownDeadline(of: LeaseID(1)) == 0)
     }
 
+    @Test("A registration's lease has its length even if an alias was listed first")
+    func ownLeaseLengthAfterAlias() {
+        let registry = make()
+        let registration = Registration(
+            host: ServiceHost(text: "10.0.0.1"), port: 80,
+            instance: InstanceAttributes(service: "web", id: "z", endpointType: "tcp", endpoint: "10.0.0.1:80"))
+        let changes: [MirrorChange] = ["web/blue/z", "web/z"].map { path in
+            var value = MirroredValue(
+                key: key(path), value: SkyDNSMessage.encode(registration), lease: LeaseID(1), createRevision: 1,
+                modRevision: 1, putCount: 1)
+            value.ownLeaseMilliseconds = 30_000
+            return .put(value)
+        }
+        registry.mirror(changes, revision: 1, restarts: true)
+        #expect(bound(registry, "web/z") == 15_000)
+        #expect(registry.knownDeadline(of: LeaseID(1)) == 0)
+    }
+
     @Test("Mirrored leases limit TTLs, never expire locally and are released with their last key")
     func leases() throws {
         let registry = make()

@@ -134,7 +134,14 @@ extension StoreCore {
     ) -> (id: LeaseID?, slot: UInt32)? {
         if let previous, previous.lease != nil, previous.lease != lease { mirror.touched.insert(previous.deadlineSlot) }
         guard let lease else { return (nil, LeaseDeadlines.none) }
-        if let slot = leases.slot(of: lease) { return (lease, slot) }
+        if let slot = leases.slot(of: lease) {
+            // A list can have an alias before its registration.
+            if let length, !leases.hasLength(slot) {
+                leases.setMirrored(slot, length: length, remaining: length, now: now)
+                leases.markRemote(slot)
+            }
+            return (lease, slot)
+        }
         guard let slot = leases.allocateMirrored(lease, length: length, of: index.namespace, now: now) else {
             return nil
         }

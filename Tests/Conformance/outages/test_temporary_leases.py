@@ -94,6 +94,8 @@ class SharedLeaseTest(Shared):
     def test_a_new_lease_is_not_an_event(self):
         self.add("one")
         self.add("two")
+        self.nodes[0].call("PUT", "/api/v1/instances/one/drain")
+        self.expect("one")
         self.expect("two", "10.0.0.1")
         with self.events(self.nodes[1]) as types:
             self.share()
