@@ -159,17 +159,20 @@ class LargeRecoveryTest(Shared):
         def add(number):
             first.register(f"s{number // 20}", f"10.0.0.1:{number + 1}", instance_id=ids[number], ttl=25, tags=["a"])
 
-        def renew():
-            for start in range(0, len(beating), 100):
-                body = {"ids": beating[start : start + 100]}
+        def renew(senders=beating):
+            for start in range(0, len(senders), 100):
+                body = {"ids": senders[start : start + 100]}
                 self.assertFalse(self.nodes[start // 100 % 2].call("POST", "/api/v1/heartbeats", body)["gone"])
 
         def listed():
             return {instance["id"] for instance in second.call("GET", "/api/v1/instances")["instances"]}
 
         with ThreadPoolExecutor(8) as pool:
-            list(pool.map(add, range(len(ids))))
-        wait_for(lambda: len(listed()) == len(ids), "both nodes have the instances")
+            # A slow machine needs longer than a lease for all of them.
+            for end in range(275, len(ids) + 1, 275):
+                list(pool.map(add, range(end - 275, end)))
+                wait_for(lambda end=end: len(listed()) == end, "both nodes have the instances")
+                renew(ids[:end])
         with dropping(*HOSTS):
             wait_for(lambda: not self.leased(), "the leases have ended", 60)
         for node in self.nodes:
