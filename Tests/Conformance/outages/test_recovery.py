@@ -190,3 +190,16 @@ class RedisTest(stores.Redis):
             self.wait_for_leases()
         for name in names:
             node.call("PUT", f"/api/v1/instances/{name}/heartbeat")
+
+    def test_a_node_that_returns_later_does_not_undo_the_last_delete(self):
+        first, second = self.nodes
+        self.register("deleted", "10.0.0.1")
+        self.expect("deleted", "10.0.0.1")
+        with dropping(HOSTS[0]):
+            second.call("DELETE", "/api/v1/instances/deleted")
+            with self.hung_store():
+                self.wait_until_stale(second, stores.LEASE)
+            self.wait_until_writable(second)
+        self.wait_until_writable(first)
+        self.assertEqual(self.redis("exists", "reg:ns:default:inst:deleted"), "0")
+        self.assertEqual(first.call("GET", "/api/v1/down-services")["services"], [])

@@ -20,6 +20,8 @@ final class ChangeMarks: Sendable {
         var queue = Deque<(mark: [UInt8], dueAt: Int64)>()
         /// The latest of those times for each mark.
         var dueTimes: [[UInt8]: Int64] = [:]
+        /// The monotonic time before which no mark is removed.
+        var heldUntil: Int64 = .min
     }
 
     private let counters: RedisCounters
@@ -47,12 +49,20 @@ final class ChangeMarks: Sendable {
         return RESPCommand("SET", [mark], "\(time) PX \(StoreOutage.markMilliseconds)")
     }
 
+    /// Restarts the retention of all marks after an outage, in which no other node could read them.
+    func hold() {
+        let until: Int64 = clock.monotonicMilliseconds() + Self.retentionMilliseconds
+        state.withLock { $0.heldUntil = until }
+    }
+
     /// Returns the command that removes the marks that are due, if there are any.
     func takeRemoval() -> RESPCommand? {
         let now = clock.monotonicMilliseconds()
         let marks = state.withLock { state in
             var marks: [[UInt8]] = []
-            while marks.count < Self.keysPerRemoval, let first = state.queue.first, first.dueAt <= now {
+            while marks.count < Self.keysPerRemoval, let first = state.queue.first,
+                max(first.dueAt, state.heldUntil) <= now
+            {
                 state.queue.removeFirst()
                 guard state.dueTimes[first.mark] == first.dueAt else { continue }
                 state.dueTimes[first.mark] = nil

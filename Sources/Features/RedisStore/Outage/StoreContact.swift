@@ -78,6 +78,11 @@ final class StoreContact: Sendable {
                     try record(reply)
                 }
             }
+            if let last = state.withLock({ $0.lastContact }),
+                clock.monotonicMilliseconds() - last.monotonic >= StoreOutage.minMilliseconds
+            {
+                marks.hold()
+            }
             state.withLock { $0 = State(lastContact: clock.now, isFull: isFull, sawMark: sawMark) }
             // A mark that cannot be removed expires.
             if let removal = marks.takeRemoval() { _ = try await connection.send([removal]) }
