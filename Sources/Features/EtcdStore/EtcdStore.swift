@@ -74,8 +74,6 @@ package final class EtcdStore: Sendable {
 
     /// Waits until the mirror reaches the revision of a proxied write, or counts the write as late.
     private func show(_ revision: Int64) async {
-        // The mirror cannot advance while it is out of sync.
-        guard follower.currentStatus.staleSince == nil else { return }
         if await !waitForRevision(revision, milliseconds: Self.showMilliseconds) { counters.lateWrites.count() }
     }
 

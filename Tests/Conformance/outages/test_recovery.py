@@ -156,6 +156,16 @@ class EtcdTest(stores.Etcd):
         self.assertEqual(sum("restarted the leases" in node.log() for node in self.nodes), 1)
         self.assertEqual(self.etcdctl("get", f"{RECORDS}/recovering"), "")
 
+    def test_a_proxied_write_waits_for_a_node_that_is_out_of_sync(self):
+        node = self.nodes[0]
+        with dropping(*HOSTS):
+            self.wait_for_leases()
+            self.etcdctl("put", f"{RECORDS}/recovering", "a node that has crashed")
+        wait_for(lambda: "restore the leases" in str(self.heartbeat(node)), "the node waits for a recovery")
+        put = ("put", "/skydns/local/skydns/raw/a", '{"host":"10.0.0.3"}')
+        self.assertEqual(stores.output("etcdctl", "--endpoints", node.etcd, *put), "OK")
+        self.assertTrue(node.addresses("raw") or node.metric("regdns_store_late_writes_total"))
+
 
 class RedisTest(stores.Redis):
     def test_errors_name_the_recovery(self):
