@@ -85,13 +85,21 @@ struct InstanceOptions: ParsableArguments {
             remedy: "use a HOST:PORT such as 10.0.0.8:8000, or add --type user to register it without DNS records")
     }
 
-    /// Whether the text, or the host of a URL, starts like an IP address, or is or has a numeric port.
+    /// Whether the text can only be meant as one address. Lists, connection strings and values with a path are not.
     private static func resemblesAddress(_ text: String) -> Bool {
-        let rest: Substring = text.firstRange(of: "://").map { text[$0.upperBound...] } ?? text[...]
-        let digits: Substring = rest.prefix(while: \.isWholeNumber)
-        if rest.hasPrefix("[") || !digits.isEmpty && rest[digits.endIndex...].hasPrefix(".") { return true }
-        let parts: [Substring] = rest.split(separator: ":", omittingEmptySubsequences: false)
-        return UInt16(text) != nil || !rest.hasPrefix("/") && parts.count == 2 && parts[1].first?.isWholeNumber == true
+        if text.hasPrefix("http//") || text.hasPrefix("https//") { return true }
+        var authority: Substring = text[...]
+        if let scheme = ["http://", "https://", "tcp://", "udp://"].first(where: text.hasPrefix) {
+            authority = text.dropFirst(scheme.count).prefix { $0 != "/" }
+        }
+        guard authority.allSatisfy({ $0.isLetter || $0.isWholeNumber || ".:-_[]".contains($0) }) else { return false }
+        if authority.hasPrefix("[") { return authority.contains(":") }
+        let parts: [Substring] = authority.split(separator: ":", omittingEmptySubsequences: false)
+        guard parts.count <= 2, let host = parts.first else { return false }
+        let isNumeric: Bool = host.allSatisfy { $0.isWholeNumber || $0 == "." }
+        let isBarePort: Bool = UInt16(text) != nil
+        let hasNumericPort: Bool = parts.dropFirst().contains { Int($0) != nil }
+        return isNumeric && host.contains(".") || isBarePort || hasNumericPort
     }
 
     /// Parses the value of `--ttl`.
