@@ -44,13 +44,13 @@ enum UsageError {
     }
 
     private static func suggestion(forCommand word: String, after path: [String], among names: [String]) -> String {
-        if path.isEmpty, word == "version" { return question("regdns --version") }
-        if let name = name(meantBy: word, among: names) { return question(name) }
+        if path.isEmpty, word == "version" { return didYouMean("regdns --version") }
+        if let name = name(meantBy: word, among: names) { return didYouMean(name) }
         // `keys` manages gossip keys, but sounds like the key-value store.
         if path == ["keys"], let name = name(meantBy: word, among: RegdnsCommand.path(["kv"]).children),
             RegdnsCommand.path([]).children.contains("kv")
         {
-            return question("regdns kv \(name)")
+            return didYouMean("regdns kv \(name)")
         }
         return EditDistance.suggestionText(word, among: path.isEmpty ? names + ["help"] : names)
     }
@@ -67,17 +67,17 @@ enum UsageError {
         if let other = optionSynonyms[word],
             RegdnsCommand.helpMessage(for: command).contains("  \(other.prefix { $0 != " " }) ")
         {
-            return question(other)
+            return didYouMean(other)
         }
         guard let similar else { return "" }
         let (typed, known) = (String(word.drop { $0 == "-" }), String(similar.drop { $0 == "-" }))
         let isClose: Bool =
             known.hasPrefix(typed) || typed.hasPrefix(known)
             || !EditDistance.suggestionText(typed, among: [known]).isEmpty
-        return isClose ? question(similar) : ""
+        return isClose ? didYouMean(similar) : ""
     }
 
-    private static func question(_ text: String) -> String { "did you mean \(PlainText.quoted(text))? " }
+    private static func didYouMean(_ text: String) -> String { "did you mean \(PlainText.quoted(text))? " }
 
     private static func quotedWord(in text: Substring) -> String? {
         text.split(separator: "'", omittingEmptySubsequences: false).dropFirst().first.map(String.init)

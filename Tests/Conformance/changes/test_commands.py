@@ -115,6 +115,15 @@ class Tags(ChangeTest):
         self.assertEqual((result.returncode, [instance["id"] for instance in json.loads(result.stdout)]), (1, ["zz"]))
         self.assertRegex(result.stderr, r"^regdns: web/\S+: .*\n$")
 
+    def test_a_service_whose_name_has_a_slash(self):
+        node = self.node
+        node.register("web/v2", "10.0.2.1:80", instance_id="a", tags=["canary"])
+        node.register("web/w1", "10.0.2.2:80", instance_id="b")
+        self.assertEqual(output(node, "drain", "web/v2", "--with-tag", "canary"), {"drained": ["a"]})
+        self.assertEqual(output(node, "undrain", "web/v2"), {"undrained": ["a"]})
+        self.assertEqual(output(node, "set", "web/v2", "--with-tag", "canary", "--weight", 1)[0]["id"], "a")
+        self.assertEqual(output(node, "drain", "web/w1"), {"drained": ["w1"]})
+
     def test_a_tag_that_selects_nothing_changes_nothing(self):
         for arguments, status, text in (
             (("drain", "web", "--with-tag", "canry"), 1, "did you mean 'canary'?"),
@@ -140,7 +149,7 @@ class Tags(ChangeTest):
 class Arguments(ChangeTest):
     def test_a_mistyped_address_is_rejected(self):
         node = self.server()
-        ports = ("db:99999", ":80", "8080", "10.0.0.1:80/a")
+        ports = ("db:99999", ":80", "8080", "10.0.0.1:8o", "10.0.0.1:", "10.0.0.1:http", "[::1]:99999")
         for endpoint in ("10.0.0.300:80", "10.0.1", "[::1:80", "http//db:80", "http://1.2.3.400/", *ports):
             result = run(node, "add", "shop", endpoint)
             self.assertEqual(result.returncode, 2, endpoint)
@@ -149,8 +158,14 @@ class Arguments(ChangeTest):
 
     def test_other_endpoints_without_an_address_are_still_registered(self):
         node = self.server()
-        for arguments in (("/run/shop.sock",), ("queue:orders",), ("10.0.0.300", "--type", "user")):
-            self.assertIn("id", output(node, "add", "shop", *arguments))
+        self.assertIn("id", output(node, "add", "shop", "10.0.0.300", "--type", "user"))
+        for endpoint in (
+            *("/run/shop.sock", "queue:orders", "user:1234abc", "[fe80::1%eth0]:80", "10.0.0.0/24", "1.2.3+build"),
+            *("jdbc:postgresql://10.0.0.1:5432/db", "mongodb://10.0.0.1:1,10.0.0.2:1/db", "10.0.0.1:1,10.0.0.2:1"),
+            *("10.0.0.1:1 10.0.0.2:1", "10.0.0.1:1521:orcl", "10.0.0.1:8080/api", "guest@db:5672", "org/image:7"),
+        ):
+            with self.subTest(endpoint):
+                self.assertIn("id", output(node, "add", "shop", endpoint))
 
     def test_swapped_arguments_get_a_hint(self):
         node = self.server()

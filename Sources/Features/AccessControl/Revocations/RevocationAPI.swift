@@ -169,7 +169,7 @@ struct RevocationAPI: Sendable {
 
     /// Returns how long it takes until the second after a revocation has begun, on both clocks if they are close.
     ///
-    /// JWT libraries write whole seconds in `iat`. Until then, a new token cannot be told from a revoked one.
+    /// JWT libraries write whole seconds in `iat`. Until then, a new token looks the same as a revoked one.
     private static func delay(afterRevokingAt time: Int64, now: Int64, clientTime: Int64) -> Duration {
         let skew: Int64 = abs(now - clientTime)
         return .milliseconds(1_000 - time % 1_000 + (skew <= maxAwaitedSkewMilliseconds ? skew : 0))

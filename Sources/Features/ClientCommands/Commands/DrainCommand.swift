@@ -51,8 +51,7 @@ struct DrainCommand: AsyncParsableCommand {
     }
 
     private func drain(_ target: InstanceTarget, _ api: APIClient) async throws(UserError) {
-        let target = try await target.resolved(with: api)
-        let instances = try await api.instances(service: target.service)
+        let (target, instances) = try await target.withCandidates(from: api)
         var drained: [String] = []
         var caches = CacheNotice()
         for instance in target.matches(among: instances) {

@@ -115,7 +115,8 @@ struct LookupCommand: AsyncParsableCommand {
         if let known = await serviceName(typed) { result = try await lookUp(question(known)) }
         // This also finds the service of an earlier release, or of a server whose HTTP API cannot be used. The default
         // domain may belong to another tenant than the caller.
-        if result?.rcode ?? RCODE.refused.name == RCODE.refused.name {
+        let isUnknown: Bool = result == nil || result?.rcode == RCODE.refused.name
+        if isUnknown {
             guard isSingleLabel, !client.selectsTenant,
                 let guess = try? await lookUp(question("\(name).\(EvidenceCollector.defaultDomain)")),
                 guess.isAuthoritative, guess.rcode == RCODE.noError.name

@@ -49,13 +49,12 @@ struct SetCommand: AsyncParsableCommand {
     func run() async throws {
         let update: InstanceUpdate = try update()
         let api = try client.api()
-        let target = try await InstanceTarget(target, tags: selectedTags).resolved(with: api)
+        let (target, instances) = try await InstanceTarget(target, tags: selectedTags).withCandidates(from: api)
         guard target.id != nil || !selectedTags.isEmpty else {
             throw UserError(
                 what: PlainText.quoted(target.text), why: "is not an instance",
                 remedy: "use SERVICE/ID or add --with-tag; 'regdns get \(target.service)' lists the IDs and tags")
         }
-        let instances: [ServiceInstance] = try await target.candidates(with: api)
         let selected: [ServiceInstance] = target.matches(among: instances)
         guard !selected.isEmpty else { throw target.notRegistered(among: instances) }
         guard let id = target.id else { return try await change(selected, with: update, api) }

@@ -38,9 +38,8 @@ struct UndrainCommand: AsyncParsableCommand {
     }
 
     private func undrain(_ target: InstanceTarget, _ api: APIClient) async throws(UserError) {
-        let target = try await target.resolved(with: api)
+        let (target, instances) = try await target.withCandidates(from: api)
         let drains = try await api.drains()
-        let instances = try await api.instances(service: target.service)
         let matches = target.matches(among: instances)
         var ids = matches.map(\.id)
         // A drain outlives its instance. An ID that belongs to another service is a mistake, however.

@@ -9,7 +9,7 @@ struct InstanceTarget: Sendable {
     let service: String
     let id: String?
     /// The values of `--with-tag`. An instance must have all of them.
-    private(set) var tags: [String] = []
+    let tags: [String]
 
     static var tagHelp: ArgumentHelp {
         ArgumentHelp("Select only the instances that have this tag. Can be repeated.", valueName: "TAG")
@@ -27,7 +27,22 @@ struct InstanceTarget: Sendable {
         id = parts.dropFirst().first
     }
 
-    private init(service: Substring, id: Substring) { (self.service, self.id) = (String(service), String(id)) }
+    private init(service: String, id: String?, tags: [String]) {
+        self.service = service
+        self.id = id
+        self.tags = tags
+    }
+
+    /// Returns the resolved target with the instances of its service. If the argument names no instance, all of it may
+    /// be the name of a service.
+    func withCandidates(from api: APIClient) async throws(UserError) -> (InstanceTarget, [ServiceInstance]) {
+        let target: InstanceTarget = try await resolved(with: api)
+        let instances: [ServiceInstance] = try await target.candidates(with: api)
+        guard id != nil, target.named(among: instances).isEmpty,
+            let others = try? await api.instances(service: text), !others.isEmpty
+        else { return (target, instances) }
+        return (InstanceTarget(service: text, id: nil, tags: tags), others)
+    }
 
     /// Returns the target split at the slash that selects a registered instance, because both a service name and an ID
     /// may contain slashes.
@@ -35,10 +50,9 @@ struct InstanceTarget: Sendable {
         guard id?.contains("/") == true else { return self }
         let text = text
         for slash in text.indices where text[slash] == "/" {
-            var target = InstanceTarget(service: text[..<slash], id: text[slash...].dropFirst())
-            if target.matches(among: try await api.instances(service: target.service)).isEmpty { continue }
-            target.tags = tags
-            return target
+            let id = String(text[slash...].dropFirst())
+            let target = InstanceTarget(service: String(text[..<slash]), id: id, tags: tags)
+            if !target.named(among: try await api.instances(service: target.service)).isEmpty { return target }
         }
         return self
     }
