@@ -76,6 +76,27 @@ class OnlyPassing(SiteTest):
         report(node, checked, "warning")
         self.expect(node, "web.service.consul.", "10.0.0.1")
 
+    def test_failover_reaches_the_first_site_with_a_passing_instance(self):
+        west, north = self.site("west"), self.site("north")
+        replica, primary = add(west, "10.2.0.1"), add(north, "10.3.0.1", tags=["v1"])
+        report(west, replica, "warning")
+        east = self.site("east", *self.FLAGS, west=[west], north=[north], south=[self.link()])
+        policy(east, "east", "south", "west", "north")
+        until(east, "web", "10.2.0.1")
+        until(east, "web.service.consul.", "10.3.0.1")
+        local = add(east, "10.1.0.1", tags=["v1"])
+        self.expect(east, "web.service.consul.", "10.1.0.1")
+        report(east, local, "warning")
+        self.expect(east, "web.service.consul. v1.web.service.consul.", "10.3.0.1")
+        self.expect(east, "_web._tcp.consul.", "10.3.0.1", "SRV")
+        self.expect(east, "web.service.east.consul. web.service.west.consul.", "NXDOMAIN")
+        self.expect(east, "web", "10.1.0.1")
+        self.assertIn("The site north is the first", str(east.call("GET", "/api/v1/lookup?name=web.service.consul")))
+        report(north, primary, "warning")
+        until(east, "web.service.consul.", "NXDOMAIN")
+        report(west, replica, "passing")
+        until(east, "web.service.consul.", "10.2.0.1")
+
     def test_mirrored_and_remote_instances(self):
         west = self.site("west", *CONSUL)
         register(west, "a", "10.0.0.1")

@@ -18,9 +18,7 @@ extension ConsulResolver {
         _ label: [UInt8], tag: [UInt8]?, _ lookup: inout Lookup
     ) -> LookupResult? {
         lookup.isOpenEnded = tag != nil
-        let selection =
-            remoteMembers(label, tag: tag, &lookup).map { Selection(members: Resolver.collapse($0)) }
-            ?? select(label, tag: tag, &lookup)
+        let selection: Selection = selectInAnySite(label, tag: tag, &lookup)
         let includesServers = tag == nil && peerSite == nil && label.elementsEqual("consul".utf8)
         let servers = includesServers ? domain.directory.servers : []
         guard !selection.members.isEmpty || !servers.isEmpty else {
@@ -48,15 +46,36 @@ extension ConsulResolver {
 
     // MARK: Instances
 
-    /// Returns nil if the local instances apply. A name that has this datacenter in it never fails over.
-    private func remoteMembers(_ label: [UInt8], tag: [UInt8]?, _ lookup: inout Lookup) -> [NameMember]? {
-        guard peerSite != nil || domain.datacenterLabel(of: lookup.queryName) != domain.datacenter else { return nil }
+    /// A name that has a datacenter in it never fails over.
+    private func selectInAnySite(_ label: [UInt8], tag: [UInt8]?, _ lookup: inout Lookup) -> Selection {
+        guard peerSite != nil || domain.datacenterLabel(of: lookup.queryName) != domain.datacenter else {
+            return select(label, tag: tag, &lookup)
+        }
+        let selection: Selection =
+            remoteMembers(label, tag: tag, in: peerSite, &lookup).map { Selection(members: $0) }
+            ?? select(label, tag: tag, &lookup)
+        guard selection.members.isEmpty, domain.isOnlyPassing, peerSite == nil else { return selection }
+        // Site failover counts an instance in the warning state as healthy, so it may have stopped too early.
+        for site in resolver.failoverSites(ofService: label, &lookup) {
+            guard let members = remoteMembers(label, tag: tag, in: site, &lookup), !members.isEmpty else { continue }
+            let name = String(decoding: site, as: UTF8.self)
+            lookup.notes?.note(.policy, "The site \(name) is the first that has a passing instance (site-failover).")
+            return Selection(members: members)
+        }
+        return selection
+    }
+
+    /// Without a site, returns the instances that site failover selects, or nil if the local instances apply.
+    private func remoteMembers(_ label: [UInt8], tag: [UInt8]?, in site: [UInt8]?, _ lookup: inout Lookup)
+        -> [NameMember]?
+    {
         let labels: [[UInt8]] = [label] + (tag.map { [KeyLayout.dnsLabel(utf8: $0)] } ?? [])
         let type: RRType = lookup.type
-        let members: [NameMember]? = resolver.siteMembers(ofService: labels, in: peerSite, &lookup)
-        return members?.filter { isEligible($0, lookup.notes) }.map { member in
+        guard let members = resolver.siteMembers(ofService: labels, in: site, &lookup) else { return nil }
+        let eligible: [NameMember] = members.filter { isEligible($0, lookup.notes) }.map { member in
             member.moved(to: domain.directory.details(of: member.entry)?.taggedHosts.first { $0.recordType == type })
         }
+        return Resolver.collapse(eligible)
     }
 
     private func isEligible(_ member: NameMember, _ notes: (any LookupObserver)?) -> Bool {

@@ -32,6 +32,18 @@ extension Resolver {
         return name.flatMap { allSiteMembers(at: $0, &lookup) } ?? site.map { _ in [] }
     }
 
+    /// Returns the peer sites that a service's policy can fail over to, in order and as labels.
+    package func failoverSites(ofService label: [UInt8], _ lookup: inout Lookup) -> [[UInt8]] {
+        guard let peers = view.sites?.peers else { return [] }
+        lookup.dependsOnOthers = true
+        let text = String(decoding: label, as: UTF8.self)
+        let order: [String]? = readTree(&lookup) { tree in
+            tree.failoverService(withLabel: text).flatMap { tree.siteFailovers.values[$0] }
+        }
+        return (order ?? []).filter { peers[$0].map { !$0.isExpired && !$0.lacks(text) } ?? false }
+            .map { Array($0.utf8) }
+    }
+
     package func peerSite(named label: [UInt8]) -> String? {
         view.sites?.peers.keys.first { $0.utf8.elementsEqual(label) }
     }
