@@ -1,4 +1,5 @@
 package import APISupport
+import DNSWire
 package import HTTPServer
 package import JSON
 package import RegistryStore
@@ -33,7 +34,7 @@ package struct LookupAPI: Sendable {
             .get, "/api/v1/lookup",
             Operation("Lookup", access: .tenant) { invocation throws(APIError) in
                 let question = try Self.question(invocation.call.query)
-                let client = invocation.call.client
+                let client: String? = invocation.call.forwardedClient?.description ?? invocation.call.client
                 return .json(.ok, try await explain(question, invocation.namespace, client))
             }.operational.alsoForScopedTokens)
     }

@@ -48,6 +48,14 @@ class ClientAddress(IntegrationTest):
         self.assertEqual(response["rcode"], "REFUSED")
         self.assertIn("192.0.2.7", json.dumps(response))
 
+    def test_a_hidden_client_is_recorded_as_the_proxy_without_its_rights(self):
+        node = self.server("--forward", f"127.0.0.1:{unused_port()}", "--allow-recursion", "127.0.0.0/8")
+        hidden = {"Forwarded": "proto=https"}
+        self.assertEqual(node.call("GET", "/api/v1/lookup?name=example.org", None, hidden)["rcode"], "REFUSED")
+        node.call("PUT", "/v1/agent/service/register", {"Name": "web"}, hidden)
+        wait_for(lambda: history(node), "the write is recorded")
+        self.assertEqual(history(node)[0]["client"], "127.0.0.1")
+
     def test_a_forwarded_request_is_never_the_local_operator(self):
         node = self.server("--auth", "trusted")
         self.assertEqual(node.request("GET", "/api/v1/namespaces")[0], 200)

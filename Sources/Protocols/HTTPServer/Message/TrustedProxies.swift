@@ -39,10 +39,10 @@ package final class TrustedProxies: Sendable {
         return Self.isLoopback(client) ? lastRemote ?? client : client
     }
 
-    /// Returns the address that logs, the history and access rules use for a request, or nil if it is unknown.
+    /// Returns the address that logs and the history show for a request. That is the peer if no proxy names the client.
     package func client(of peer: String?, field: (_ name: String) -> String?) -> String? {
-        guard let forwarded = forwardedClient(of: peer, field: field) else { return peer }
-        return forwarded == .unspecified ? nil : forwarded.description
+        guard let forwarded = forwardedClient(of: peer, field: field), forwarded != .unspecified else { return peer }
+        return forwarded.description
     }
 
     private static func isLoopback(_ address: IPAddress) -> Bool {
@@ -71,10 +71,11 @@ package final class TrustedProxies: Sendable {
 
 extension HTTPCall {
     /// The client's address, or nil if it is unknown. Behind a trusted proxy, it is the one that the proxy reports.
-    /// To decide whether a request is local, use `PeerText.isLocalRequest` instead.
+    /// Access rules use `forwardedClient` and `PeerText.isLocalRequest`, so that a hidden client does not get the
+    /// rights of the proxy.
     package var client: String? { origin.proxies.client(of: origin.peer) { headers[HeaderName($0)] } }
 
-    /// Nil unless the request came through a trusted proxy that named the client.
+    /// Nil unless a trusted proxy sent a forwarding header. The unspecified address if that header hides the client.
     package var forwardedClient: IPAddress? {
         origin.proxies.forwardedClient(of: origin.peer) { headers[HeaderName($0)] }
     }
