@@ -94,6 +94,8 @@ struct InstanceFilter {
         case "service_name": service = value
         case "status": status = value
         case "tags":
+            // An empty parameter matches nothing if it is the only one, as in Amalgam8.
+            if tags == [""] { tags = nil }
             tags = (tags ?? []) + value.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
         case "locality": locality = try Locality.parse(value, failing: Self.invalid)
         case "fields": fields = try InstanceFields(parsing: value)

@@ -162,8 +162,10 @@ final class Explainer: Sendable {
         guard view.domains.owner(of: notes.queryName) == nil, let tenant = view.domains.number(of: namespace),
             let domain = view.domains.tenants[tenant].domains.first
         else { return nil }
-        let name: String = notes.text(notes.queryName)
-        let full: String = "\(name).\(domain.textWithoutFinalDot)"
+        let full: String = "\(notes.text(notes.queryName)).\(domain.textWithoutFinalDot)"
+        // Unlike the text of a DNS name, the name of a service has no escapes.
+        let labels: [String] = TreeName.labels(of: notes.queryName).map { String(decoding: $0, as: UTF8.self) }
+        let name: String = labels.joined(separator: ".")
         if let service = registry.serviceNames(namespace: namespace, inAnyCaseOf: name).first {
             return ServedNames(view).of(service: service, in: namespace).first ?? full
         }
@@ -172,7 +174,7 @@ final class Explainer: Sendable {
             return full
         }
         // Without a service in the name, a wildcard in a zone file would match every external name.
-        let hasService: Bool = name.split(separator: ".").contains { label in
+        let hasService: Bool = labels.contains { label in
             !registry.serviceNames(namespace: namespace, inAnyCaseOf: String(label.trimmingPrefix("_"))).isEmpty
         }
         guard hasService, let question = try? Question(full, type: "SRV") else { return nil }

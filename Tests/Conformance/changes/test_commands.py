@@ -22,6 +22,8 @@ class BareNames(ChangeTest):
         self.assertEqual((result.returncode, result.stdout), (0, "10.0.0.1\n"))
         self.assertEqual(result.stderr, "regdns: web: looked up as web.corp.test\n")
         self.assertIn("5432", run(node, "lookup", "my_db", "SRV").stdout)
+        node.register("My Shop", "10.0.0.3:80")
+        self.assertEqual(run(node, "lookup", "My Shop").stdout, "10.0.0.3\n")
         self.assertEqual(output(node, "lookup", "web", "--explain")["name"], "web.corp.test.")
         self.assertEqual(output(node, "lookup", "web", "--dns", node.dns)["name"], "web.corp.test.")
 
@@ -142,6 +144,7 @@ class Tags(ChangeTest):
             response = self.node.call("GET", path + "tags=v2&tags=eu&tags=")
             self.assertEqual([instance["id"] for instance in response["instances"]], ["w3"])
             self.assertNotIn("warnings", response)
+            self.assertEqual(self.node.call("GET", path + "tags=&tags=eu")["instances"], response["instances"])
             [warning] = self.node.call("GET", path + "status=UP&status=STARTING")["warnings"]
             self.assertIn("'STARTING' was ignored", warning)
 
