@@ -80,7 +80,7 @@ class OnlyPassing(SiteTest):
         west, north = self.site("west"), self.site("north")
         replica, primary = add(west, "10.2.0.1"), add(north, "10.3.0.1", tags=["v1"])
         report(west, replica, "warning")
-        east = self.site("east", *self.FLAGS, west=[west], north=[north], south=[self.link()])
+        east = self.site("east", *self.FLAGS, west=[west], north=[north])
         policy(east, "east", "south", "west", "north")
         until(east, "web", "10.2.0.1")
         until(east, "web.service.consul.", "10.3.0.1")
@@ -96,6 +96,33 @@ class OnlyPassing(SiteTest):
         until(east, "web.service.consul.", "NXDOMAIN")
         report(west, replica, "passing")
         until(east, "web.service.consul.", "10.2.0.1")
+
+    def test_a_passing_local_instance_is_better_than_a_site_without_one(self):
+        east, west = self.east_and_west(*self.FLAGS)
+        report(west, "w", "warning")
+        add(east, "10.1.0.1")
+        for address in ("10.1.0.2", "10.1.0.3"):
+            report(east, add(east, address), "critical")
+        policy(east, "west", fail_open=50)
+        until(east, "web", "10.2.0.1")
+        until(east, "web.service.consul.", "10.1.0.1")
+
+    def test_a_site_that_has_not_been_copied_may_have_a_passing_instance(self):
+        east = self.site("east", *self.FLAGS, west=[self.link()])
+        report(east, add(east, "10.1.0.1"), "warning")
+        policy(east, "west")
+        self.expect(east, "web.service.consul.", "SERVFAIL")
+
+    def test_omitted_instances_count_toward_min_local(self):
+        zones = ("10.1.0.0/16=eu/a", "10.5.0.0/16=eu/b")
+        node = self.server(*self.FLAGS, "--locality", "eu/a", *(f"--locality-network={zone}" for zone in zones))
+        _, second, _ = (add(node, address) for address in ("10.1.0.1", "10.1.0.2", "10.5.0.3"))
+        node.call("PUT", "/api/v1/policies/web", {"prefer_local": True, "min_local": 75})
+        for state in ("warning", "critical"):
+            report(node, second, "passing")
+            self.expect(node, "web.service.consul.", "10.1.0.1 10.1.0.2")
+            report(node, second, state)
+            self.expect(node, "web.service.consul.", "10.1.0.1 10.5.0.3")
 
     def test_mirrored_and_remote_instances(self):
         west = self.site("west", *CONSUL)

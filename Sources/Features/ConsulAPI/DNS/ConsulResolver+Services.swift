@@ -51,18 +51,17 @@ extension ConsulResolver {
         guard peerSite != nil || domain.datacenterLabel(of: lookup.queryName) != domain.datacenter else {
             return select(label, tag: tag, &lookup)
         }
-        let selection: Selection =
-            remoteMembers(label, tag: tag, in: peerSite, &lookup).map { Selection(members: $0) }
-            ?? select(label, tag: tag, &lookup)
+        let remote: [NameMember]? = remoteMembers(label, tag: tag, in: peerSite, &lookup)
+        let selection: Selection = remote.map { Selection(members: $0) } ?? select(label, tag: tag, &lookup)
         guard selection.members.isEmpty, domain.isOnlyPassing, peerSite == nil else { return selection }
-        // Site failover counts an instance in the warning state as healthy, so it may have stopped too early.
+        // Site failover counts an instance in the warning state as healthy, so it may have chosen the wrong site.
         for site in resolver.failoverSites(ofService: label, &lookup) {
             guard let members = remoteMembers(label, tag: tag, in: site, &lookup), !members.isEmpty else { continue }
             let name = String(decoding: site, as: UTF8.self)
             lookup.notes?.note(.policy, "The site \(name) is the first that has a passing instance (site-failover).")
             return Selection(members: members)
         }
-        return selection
+        return remote == nil ? selection : select(label, tag: tag, &lookup)
     }
 
     /// Without a site, returns the instances that site failover selects, or nil if the local instances apply.
@@ -102,7 +101,6 @@ extension ConsulResolver {
                     notes?.omit([member], but: []) { _ in "it lacks the tag \(String(decoding: tag, as: UTF8.self))" }
                     return nil
                 }
-                guard isEligible(member, notes) else { return nil }
                 guard let details = domain.directory.details(of: member.entry) else { return member }
                 var node: ConsulDomain.Node?
                 if let name = details.addressNode {
@@ -112,6 +110,8 @@ extension ConsulResolver {
                 }
                 let tagged = (details.taggedHosts + (node?.taggedHosts ?? [])).first { $0.recordType == type }
                 return member.moved(to: tagged ?? node?.host)
+            } eligible: { member in
+                isEligible(member, notes)
             }
             selection.members += members
         }

@@ -91,8 +91,8 @@ extension Resolver {
     /// - Parameter first: The first sample. The scan continues after it, one tree read at a time.
     func scanForBestTier(
         below node: NameNode, policy: RoutingPolicy, first: ViewTree.Part<ViewTree.Found>,
-        filter: ViewTree.MemberFilter,
-        _ lookup: inout Lookup, choosing choose: (NameMember) -> NameMember?
+        filter: ViewTree.MemberFilter, _ lookup: inout Lookup, choosing choose: (NameMember) -> NameMember?,
+        eligible isEligible: (NameMember) -> Bool
     ) -> [NameMember]? {
         let isLocal: Bool = policy.prefersLocal && lookup.locality.origin != nil
         guard policy.failover || isLocal else { return nil }
@@ -114,6 +114,10 @@ extension Resolver {
                     let member = choose(
                         NameMember(entry: found.entry, registration: registration, name: found.name.name))
                 else { continue }
+                guard isEligible(member) else {
+                    lookup.locality.absent.append(member)
+                    continue
+                }
                 if isBest { best = rank }
                 groups[group, default: []].append(member)
             }

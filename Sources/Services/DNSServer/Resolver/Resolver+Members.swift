@@ -61,10 +61,12 @@ extension Resolver {
     /// Returns the registrations that a name resolves to (see `ViewTree.Scope`), in no particular order. Duplicates are
     /// merged, except in PTR queries.
     ///
-    /// - Parameter choose: Maps each registration, returning nil to omit it.
+    /// - Parameters:
+    ///   - choose: Maps each registration, returning nil if it does not belong to the name.
+    ///   - isEligible: Returns false for a member that the name must treat as unhealthy.
     package func members(
         below node: NameNode, filter: ViewTree.MemberFilter = ViewTree.MemberFilter(), _ lookup: inout Lookup,
-        choosing choose: (NameMember) -> NameMember? = { $0 }
+        choosing choose: (NameMember) -> NameMember? = { $0 }, eligible isEligible: (NameMember) -> Bool = { _ in true }
     ) -> [NameMember] {
         guard lookup.hasStepsLeft else {
             lookup.markSampled()
@@ -80,7 +82,8 @@ extension Resolver {
         if let named, named.policy.prefersLocal { readAbsentMembers(of: named, &lookup, choosing: choose) }
         if !part.isWhole, Self.failoverTypes.contains(lookup.type), let policy = named?.policy,
             let preferred = scanForBestTier(
-                below: node, policy: policy, first: part, filter: filter, &lookup, choosing: choose)
+                below: node, policy: policy, first: part, filter: filter, &lookup, choosing: choose,
+                eligible: isEligible)
         {
             lookup.notes?.find(preferred, at: node, named: view.read { $0.tree.ownName(of: node) }, of: nil)
             return Self.collapse(preferred)
@@ -101,7 +104,12 @@ extension Resolver {
                 notes.note(.name, "Registrations of the names below \(name) are omitted (--subtree-answers false).")
             }
         }
-        let wanted = members.compactMap(choose)
+        var wanted: [NameMember] = []
+        wanted.reserveCapacity(members.count)
+        for found in members {
+            guard let member = choose(found) else { continue }
+            if isEligible(member) { wanted.append(member) } else { lookup.locality.absent.append(member) }
+        }
         return lookup.type == .ptr ? wanted : Self.collapse(wanted)
     }
 

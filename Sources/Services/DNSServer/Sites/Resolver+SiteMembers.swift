@@ -40,8 +40,7 @@ extension Resolver {
         let order: [String]? = readTree(&lookup) { tree in
             tree.failoverService(withLabel: text).flatMap { tree.siteFailovers.values[$0] }
         }
-        return (order ?? []).filter { peers[$0].map { !$0.isExpired && !$0.lacks(text) } ?? false }
-            .map { Array($0.utf8) }
+        return (order ?? []).filter { peers[$0]?.isExpired == false }.map { Array($0.utf8) }
     }
 
     package func peerSite(named label: [UInt8]) -> String? {
