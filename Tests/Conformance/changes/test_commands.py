@@ -125,6 +125,8 @@ class Tags(ChangeTest):
         self.assertEqual(output(node, "undrain", "web/v2"), {"undrained": ["a"]})
         self.assertEqual(output(node, "set", "web/v2", "--with-tag", "canary", "--weight", 1)[0]["id"], "a")
         self.assertEqual(output(node, "drain", "web/w1"), {"drained": ["w1"]})
+        output(node, "delete", "web/w1")
+        self.assertEqual(output(node, "undrain", "web/w1"), {"undrained": ["w1"]})
 
     def test_a_tag_that_selects_nothing_changes_nothing(self):
         for arguments, status, text in (
@@ -152,7 +154,7 @@ class Tags(ChangeTest):
 class Arguments(ChangeTest):
     def test_a_mistyped_address_is_rejected(self):
         node = self.server()
-        ports = ("db:99999", ":80", "8080", "10.0.0.1:8o", "10.0.0.1:", "10.0.0.1:http", "[::1]:99999")
+        ports = ("db:99999", ":80", "8080", "10.0.0.1:", "[::1]:99999")
         for endpoint in ("10.0.0.300:80", "10.0.1", "[::1:80", "http//db:80", "http://1.2.3.400/", *ports):
             result = run(node, "add", "shop", endpoint)
             self.assertEqual(result.returncode, 2, endpoint)
@@ -166,6 +168,7 @@ class Arguments(ChangeTest):
             *("/run/shop.sock", "queue:orders", "user:1234abc", "[fe80::1%eth0]:80", "10.0.0.0/24", "1.2.3+build"),
             *("jdbc:postgresql://10.0.0.1:5432/db", "mongodb://10.0.0.1:1,10.0.0.2:1/db", "10.0.0.1:1,10.0.0.2:1"),
             *("10.0.0.1:1 10.0.0.2:1", "10.0.0.1:1521:orcl", "10.0.0.1:8080/api", "guest@db:5672", "org/image:7"),
+            *("10.0.0.1:8000-8010", "10.0.0.1:http", "bücher.example:80"),
         ):
             with self.subTest(endpoint):
                 self.assertIn("id", output(node, "add", "shop", endpoint))

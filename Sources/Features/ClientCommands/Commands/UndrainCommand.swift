@@ -38,8 +38,12 @@ struct UndrainCommand: AsyncParsableCommand {
     }
 
     private func undrain(_ target: InstanceTarget, _ api: APIClient) async throws(UserError) {
-        let (target, instances) = try await target.withCandidates(from: api)
         let drains = try await api.drains()
+        let drained = Set(drains.map(\.target))
+        // The drain of an instance that is gone takes precedence over a service with the name `SERVICE/ID`.
+        let namesDrain: Bool = target.id.map { drained.contains(.instance($0)) } ?? false
+        let (target, instances) =
+            namesDrain ? (target, try await target.candidates(with: api)) : try await target.withCandidates(from: api)
         let matches = target.matches(among: instances)
         var ids = matches.map(\.id)
         // A drain outlives its instance. An ID that belongs to another service is a mistake, however.
@@ -47,7 +51,6 @@ struct UndrainCommand: AsyncParsableCommand {
             let other = try await api.call { client throws(RegdnsError) in try await client.instance(id) }
             if other == nil { ids = [id] }
         }
-        let drained = Set(drains.map(\.target))
         var undrained: [String] = []
         // An explicit ID is always sent, because its drain may not have reached this node yet.
         for id in ids where id == target.id || drained.contains(.instance(id)) {

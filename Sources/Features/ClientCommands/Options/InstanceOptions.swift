@@ -92,14 +92,16 @@ struct InstanceOptions: ParsableArguments {
         if let scheme = ["http://", "https://", "tcp://", "udp://"].first(where: text.hasPrefix) {
             authority = text.dropFirst(scheme.count).prefix { $0 != "/" }
         }
-        guard authority.allSatisfy({ $0.isLetter || $0.isWholeNumber || ".:-_[]".contains($0) }) else { return false }
+        guard authority.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isWholeNumber || ".:-_[]".contains($0)) })
+        else { return false }
         if authority.hasPrefix("[") { return authority.contains(":") }
         let parts: [Substring] = authority.split(separator: ":", omittingEmptySubsequences: false)
         guard parts.count <= 2, let host = parts.first else { return false }
-        let isNumeric: Bool = host.allSatisfy { $0.isWholeNumber || $0 == "." }
-        let isBarePort: Bool = UInt16(text) != nil
-        let hasNumericPort: Bool = parts.dropFirst().contains { Int($0) != nil }
-        return isNumeric && host.contains(".") || isBarePort || hasNumericPort
+        let port: Substring = parts.dropFirst().first ?? ""
+        // Some clients accept the name of a port, or a range.
+        guard port.allSatisfy(\.isWholeNumber) else { return false }
+        let isDottedNumber: Bool = host.contains(".") && host.allSatisfy { $0.isWholeNumber || $0 == "." }
+        return isDottedNumber || !port.isEmpty || UInt16(text) != nil
     }
 
     /// Parses the value of `--ttl`.
