@@ -15,9 +15,10 @@ struct BackupCommand: AsyncParsableCommand {
         usage: "regdns backup [<options>] <FILE>",
         discussion: CommandHelp.discussion(
             """
-            The backup contains permanent instances, definitions, keys, etcd directories and Consul nodes. It omits \
-            leased and discovered instances, sessions and locks. With the operator token, or on a server without \
-            authentication, it also has the revocations, and covers all namespaces unless --namespace selects one. \
+            The backup contains permanent instances, definitions, routing policies, drains, dynamic DNS records, keys, \
+            etcd directories and Consul nodes. It omits leased and discovered instances, sessions and locks. With the \
+            operator token, or on a server without authentication, it also has the revocations, and covers all \
+            namespaces unless --namespace selects one. \
             The file has mode 0600 and replaces an existing file only once it is complete.
             """,
             examples: "regdns backup registry.backup --token-file operator.token",
