@@ -102,8 +102,9 @@ class MixedCluster(ServerTest):
         small = self.server("--gossip", "127.0.0.1:0", "--gossip-profile", "local", "--join", full.gossip, node="small")
         wait_for(lambda: len(small.addresses("web")) == 6, "the small node has the services")
         for agent in agents:
-            agent.stop()
-        wait_for(lambda: full.addresses("web") == small.addresses("web") == [], "the services are gone")
+            agent.kill()
+        # Two survivors need about 30 s to detect six failures.
+        wait_for(lambda: full.addresses("web") == small.addresses("web") == [], "the services are gone", 90)
         self.assertNotIn("small", [member["Name"] for member in full.call("GET", "/v1/agent/members")])
 
     def test_the_services_of_an_agent_that_becomes_small_are_critical(self):
