@@ -4,10 +4,11 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 tier=${TIER:-long}
-packages=(python3 python3-venv curl openssl procps iproute2 bind9-dnsutils etcd-client redis-server binutils)
+packages=(python3 python3-venv curl openssl procps iproute2 bind9-dnsutils binutils)
+packages+=(etcd-client etcd-server redis-server)
 requirements=(scripts/requirements.txt)
 if [ "$tier" != quick ]; then
-    packages+=(jq sqlite3 etcd-server strace nginx-light haproxy caddy prometheus golang-go fstrm-bin dnstap-ldns)
+    packages+=(jq sqlite3 strace nginx-light haproxy caddy prometheus golang-go fstrm-bin dnstap-ldns)
     packages+=(knot knot-dnsutils unbound dnsperf bind9 bind9-utils nsd kea-dhcp-ddns-server lego pebble)
     packages+=(dpkg-dev lintian man-db systemd zsh nftables)
     requirements+=(scripts/requirements-more.txt)

@@ -59,13 +59,17 @@ readarray -t quick_regdns_suites < <(
 )
 
 # The conformance suites of each tier, in two lanes of about the same duration. `make test-long` runs the others.
-quick_lanes=('released xdp archive sites/test_failover' 'skydns amalgam8 compliance routing')
+quick_lanes=(
+    'released xdp archive sites/test_failover changes/test_instance_properties'
+    'skydns amalgam8 compliance routing changes/test_concurrent_edits'
+)
 more_lanes=(
     "malformed manual $(files_of health) monitoring kubernetes amalgam8-clients $(files_of authoritative) outages"
     "openapi redis eureka consul resolver crash docker credentials $(files_of integrations) $(files_of backup)"
 )
 more_lanes[0]+=" $(files_of locality)"
-more_lanes[1]+=" membership $(files_of changes) $(files_of sites sites/test_failover)"
+more_lanes[1]+=" membership $(files_of changes changes/test_{concurrent_edits,instance_properties})"
+more_lanes[1]+=" $(files_of sites sites/test_failover)"
 
 # The tiers retry a failure once (retry.sh), but not in the tests and suites that look for lost data or use seeded input,
 # where one failure in many runs is a real bug. swift-failures.py recognizes the other seeded Swift tests by their source.

@@ -50,6 +50,8 @@ package final class Registry: Sendable {
     package let completeness = Completeness()
     /// The check results that only this node has. Code that responds to clients applies them to what it reads.
     package let localHealth = LocalHealth()
+    /// The state and the counters of `update`.
+    package let updates = UpdateQueues()
     let clock: RegistryClock
     let currentMark: CurrentMark
     let state: YieldingMutex<State>

@@ -20,6 +20,10 @@ package enum RegistryError: Error, Hashable, Sendable {
     /// The caller's token does not allow the operation. The reason names the missing right.
     case denied(reason: String)
 
+    /// A write has conflicted with others too often.
+    package static let contended: RegistryError = .unavailable(
+        reason: "concurrent writes keep changing the entry", retryAfterSeconds: 1)
+
     package static func == (a: RegistryError, b: RegistryError) -> Bool {
         String(describing: a) == String(describing: b)
     }

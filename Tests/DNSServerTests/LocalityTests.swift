@@ -22,10 +22,11 @@ extension ViewHarness {
         _ number: Int, in zone: Int, _ check: Check? = nil, priority: Int = 0, host: ServiceHost? = nil,
         lease: LeaseRequest = .permanent
     ) throws {
-        let instance = InstanceAttributes(service: "web", id: "i\(number)", endpointType: "tcp", endpoint: "endpoint")
+        var instance = InstanceAttributes(service: "web", id: "i\(number)", endpointType: "tcp", endpoint: "endpoint")
+        instance.explicitLocality = zones[zone]
         let registration = Registration(
             host: host ?? .ipv4(0x0A00_0000 + UInt32(number)), port: 80, priority: priority,
-            instance: instance.replacing(locality: zones[zone]))
+            instance: instance)
         let key = registry.layout.primaryKey(service: "web", id: instance.id)
         try apply([
             .put(

@@ -14,7 +14,7 @@ extension ViewHarness {
     ) throws {
         let instance = InstanceAttributes(
             service: service, id: "i\(number)", tags: tags, status: status, endpointType: "tcp", endpoint: "endpoint",
-            extra: kubernetesNamespace.map(InstanceAttributes.extra),
+            extra: kubernetesNamespace.map { InstanceAttributes.extra(kubernetesNamespace: $0) },
             origin: kubernetesNamespace == nil ? origin : "kubernetes@c")
         let registration = Registration(
             host: .ipv4(0x0A00_0000 + UInt32(number)), port: 80, priority: priority, weight: weight, instance: instance)

@@ -154,9 +154,7 @@ struct SourceDifference {
         var health = entry.health ?? InstanceHealth()
         guard health.checks.isEmpty, health.results != results, let registration = entry.registration else { return }
         (health.results, health.node) = (results, results.isEmpty ? "" : rules.node)
-        let intent = Intent.amend(
-            namespace: entry.namespace, key: entry.key, value: .registration(registration.withHealth(health)),
-            modRevision: entry.modRevision)
+        let intent = Intent.amend(entry, to: .registration(registration.withHealth(health)))
         changes.append(Change(key: key, plan: .apply([intent]), isAmendment: true))
     }
 
@@ -169,9 +167,7 @@ struct SourceDifference {
         if let registration = entry.registration, !others.isEmpty {
             return put(registration, key, witnesses: others, over: entry)
         }
-        let guarded: [Precondition] = [.modRevision(entry.modRevision)]
-        let intent = Intent.delete(namespace: entry.namespace, key: entry.key, preconditions: guarded)
-        changes.append(Change(key: key, plan: .apply([intent])))
+        changes.append(Change(key: key, plan: .apply([.delete(entry)])))
     }
 
     private mutating func put(_ registration: Registration, _ key: SourceKey, witnesses: [String], over entry: Entry) {
@@ -254,11 +250,7 @@ extension Registration {
     /// Returns a copy whose instance has the given origin (`SourceOrigin.text`).
     func from(_ origin: String) -> Registration {
         var copy = self
-        copy.instance = instance.map {
-            InstanceAttributes(
-                service: $0.service, id: $0.id, tags: $0.tags, status: $0.ownerStatus, endpointType: $0.endpointType,
-                endpoint: $0.endpoint, metadata: $0.metadata, extra: $0.extra, origin: origin)
-        }
-        return copy.withHealth(instance?.health)
+        copy.instance = instance?.replacing(origin: origin)
+        return copy
     }
 }

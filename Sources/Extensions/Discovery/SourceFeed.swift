@@ -164,13 +164,9 @@ package struct SourceItem: Hashable, Sendable {
 
     /// Returns a copy with another ID.
     func replacing(id: String) -> SourceItem {
-        guard let instance = registration.instance else { return self }
         var copy = registration
-        copy.instance = InstanceAttributes(
-            service: instance.service, id: id, tags: instance.tags, status: instance.ownerStatus,
-            endpointType: instance.endpointType, endpoint: instance.endpoint, metadata: instance.metadata,
-            extra: instance.extra, origin: "", beside: instance)
-        return SourceItem(namespace: namespace, registration: copy.withHealth(instance.health))
+        copy.instance = registration.instance?.replacing(id: id)
+        return SourceItem(namespace: namespace, registration: copy)
     }
 
     /// - Parameter registration: Must have an `instance`, or nothing is registered.

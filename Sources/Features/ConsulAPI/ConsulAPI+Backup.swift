@@ -82,7 +82,9 @@ extension ConsulAPI: BackupSection {
         // Nor may it have the definition files, without which it would remove what they defined.
         (record.isOfAgent, record.isFromFile, record.isAdopted, record.agentDefinition) = (false, false, false, nil)
         record.checks = exported(record.checks, of: record.checkSubject, in: entry.namespace)
-        return ZeroFields(in: entry.instance?.extra).stored(in: record.extra.serialized())
+        var instance: InstanceAttributes? = entry.instance
+        instance?.apiFields = record.extra.objectValue ?? []
+        return instance?.extra
     }
 
     private func exported(_ checks: [Check], of subject: CheckSubject, in namespace: Namespace) -> [Check] {
@@ -196,8 +198,7 @@ extension ConsulAPI: BackupSection {
         record.port = saved.port
         var moved: Registration = saved
         moved.host = record.baseRegistration.host
-        moved.instance = record.baseRegistration.instance?.replacing(extra: saved.instance?.extra)
-            .replacing(tags: saved.instance?.tags, metadata: saved.instance?.metadata)
+        moved.instance = saved.instance?.replacing(endpoint: record.baseRegistration.instance?.endpoint)
         return moved
     }
 

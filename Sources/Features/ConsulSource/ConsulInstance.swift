@@ -57,7 +57,7 @@ struct ConsulInstance: Hashable, Sendable {
         var registration = plain.registration
         let stated: JSONValue? = body.member("Locality") ?? node.member("Locality")
         let locality: Locality? = stated.flatMap { Locality(region: $0.text("Region"), zone: $0.text("Zone")) }
-        registration.instance = registration.instance?.replacing(locality: locality)
+        registration.instance?.explicitLocality = locality
         // Consul allows a warning weight of 0, which here would select the default of 100.
         registration.weight = weight.map { Int(min(max($0, 1), 65_535)) } ?? 1
         let intervals = checks.compactMap { $0.member("Interval")?.stringValue.flatMap(DurationText.parse) }

@@ -9,9 +9,6 @@ struct InstanceChanges: Sendable {
     let writer: any RegistryWriter
     let leases: LeasePolicy
 
-    /// The maximum number of attempts when a write conflicts with a concurrent one.
-    private static let maxAttempts = 8
-
     static func unknown(_ status: HTTPStatus) -> APIError {
         APIError(status, "Instance not found", detail: APIError.unknownInstanceDetail)
     }
@@ -95,28 +92,21 @@ struct InstanceChanges: Sendable {
     func register(_ instance: EurekaInstance, _ request: EurekaRequest) async throws(APIError) {
         let length = leases.milliseconds(requestedSeconds: instance.leaseSeconds)
         guard request.dialect == .netflix else {
-            let registration = instance.registration.withDefault(region: registry.region)
             // The lease of an instance that is out of service is suspended.
             let lease = Self.lease(length, isSuspended: instance.status.uppercased() == Self.outOfService)
-            let key = registry.layout.primaryKey(service: instance.app, id: registration.instance?.id ?? "")
-            try await writer.apply(
-                [.put(namespace: request.namespace, key: key, value: .registration(registration), lease: lease)],
-                failing: EurekaInstance.failed.message)
-            return
+            let intents: [Intent] = put(instance.registration, lease: lease, over: nil, request)
+            return try await writer.apply(intents, failing: EurekaInstance.failed.message)
         }
-        try await change(request, failing: EurekaInstance.failed.message) {
+        try await registry.update(through: writer, failing: EurekaInstance.failed.message) { () throws(APIError) in
             // Do not replace instances from other APIs: their clients would register them again.
-            find(request, id: instance.instanceID).flatMap {
+            let existing: EurekaView? = find(request, id: instance.instanceID).flatMap {
                 $0.entry.instance?.origin == EurekaInstance.origin ? $0 : nil
             }
-        } by: { existing in
             var instance = instance
             instance.app = service(for: instance, replacing: existing, request)
             // A status override survives re-registration.
-            if let existing = existing?.entry.instance {
-                instance.override(by: StoredFields(of: existing).text(.overriddenStatus))
-            }
-            return (instance.registration, .own(milliseconds: length))
+            instance.override(by: existing?.entry.instance?.statusOverride ?? "")
+            return put(instance.registration, lease: .own(milliseconds: length), over: existing?.entry, request)
         }
     }
 
@@ -194,12 +184,12 @@ struct InstanceChanges: Sendable {
         }
         if request.dialect == .netflix { try Self.check(status: value) }
         let lastDirty = try request.lastDirty()
-        try await edit(request) { instance, fields in
+        try await edit(request) { instance in
             // As in Netflix's server, setting the current status creates no override.
-            if request.dialect == .netflix, instance.ownerStatus == value { return instance }
-            fields[.overriddenStatus] = value == "UNKNOWN" ? nil : .string(value)
-            fields.recordChange(lastDirty)
-            return instance.replacing(status: value)
+            if request.dialect == .netflix, instance.ownerStatus == value { return }
+            instance.statusOverride = value == "UNKNOWN" ? nil : value
+            instance.recordChange(at: lastDirty)
+            instance = instance.replacing(status: value)
         }
     }
 
@@ -207,13 +197,14 @@ struct InstanceChanges: Sendable {
         let value = try request.query("value")
         if let value { try Self.check(status: value) }
         let lastDirty = try request.lastDirty()
-        try await edit(request) { instance, fields in
-            guard fields[.overriddenStatus] != nil else { return instance }
-            fields[.overriddenStatus] = nil
-            fields.recordChange(lastDirty)
+        try await edit(request) { instance in
+            guard instance.statusOverride != nil else { return }
+            instance.statusOverride = nil
+            instance.recordChange(at: lastDirty)
             // UNKNOWN fails a Eureka client's next renewal, so it registers again with its own status. Other clients
             // would not do that, so they get UP.
-            return instance.replacing(status: value ?? (instance.origin == EurekaInstance.origin ? "UNKNOWN" : "UP"))
+            instance = instance.replacing(
+                status: value ?? (instance.origin == EurekaInstance.origin ? "UNKNOWN" : "UP"))
         }
     }
 
@@ -227,7 +218,7 @@ struct InstanceChanges: Sendable {
     /// Merges the query parameters into the metadata.
     func setMetadata(_ request: EurekaRequest) async throws(APIError) {
         let items = try request.query()
-        try await edit(request) { instance, fields in
+        try await edit(request) { instance in
             var pairs: [(String, JSONValue)] = []
             if let metadata = instance.metadata, case .object(let existing)? = try? JSONValue.parse(metadata) {
                 pairs = existing
@@ -242,40 +233,34 @@ struct InstanceChanges: Sendable {
             }
             // Other metadata must not undo tags that were set through the HTTP API.
             let tags: [String] = EurekaInstance.tags(of: pairs)
-            var changed: InstanceAttributes = instance.replacing(
+            instance = instance.replacing(
                 tags: instance.origin == EurekaInstance.origin && tags != formerTags ? tags : nil,
                 metadata: JSONValue.object(pairs).serialized())
             // This API shows an explicit zone under the same key.
-            if items.contains(where: { $0.name == "zone" }) {
-                changed = changed.removingExplicitZone()
-                fields = InstanceFields(of: changed)
-            }
-            fields.recordChange(nil)
-            return changed
+            if items.contains(where: { $0.name == "zone" }) { instance = instance.removingExplicitZone() }
+            instance.recordChange()
         }
     }
 
     // MARK: Writing
 
     /// Changes the attributes of an existing instance and renews its lease.
-    private func edit(
-        _ request: EurekaRequest, _ body: (InstanceAttributes, inout InstanceFields) -> InstanceAttributes
-    ) async throws(APIError) {
+    private func edit(_ request: EurekaRequest, _ body: (inout InstanceAttributes) -> Void) async throws(APIError) {
         let failure = "Failed to update instance"
         guard try await findOrFetch(request, failing: failure) != nil else { throw Self.unknown(.notFound) }
-        try await change(request, failing: failure) {
-            find(request)
-        } by: { (existing) throws(APIError) in
-            guard let existing, var registration = existing.entry.registration else { throw Self.unknown(.notFound) }
+        try await registry.update(through: writer, failing: failure) { () throws(APIError) in
+            guard let existing = find(request), var registration = existing.entry.registration else {
+                throw Self.unknown(.notFound)
+            }
             try Self.checkIsNotFromSource(existing, Self.unknown(.notFound))
-            guard existing.entry.storedValue == nil, let instance = registration.instance else {
+            guard existing.entry.storedValue == nil, var instance = registration.instance else {
                 throw APIError(
                     .conflict, failure, detail: "this entry was written through the etcd API; update its key there")
             }
-            var fields = InstanceFields(of: instance)
-            let changed = body(instance, &fields)
-            registration.instance = changed.replacing(extra: fields.extra(of: changed))
-            return (registration, lease(of: existing.entry, changed, request.dialect))
+            body(&instance)
+            registration.instance = instance
+            let lease: LeaseRequest = lease(of: existing.entry, instance, request.dialect)
+            return put(registration, lease: lease, over: existing.entry, request)
         }
     }
 
@@ -298,35 +283,14 @@ struct InstanceChanges: Sendable {
         isSuspended ? .suspended(milliseconds: milliseconds) : .own(milliseconds: milliseconds)
     }
 
-    /// Passes the current instance, or nil, to `body` and writes the result. Retries on a conflict.
-    private func change(
-        _ request: EurekaRequest, failing message: String, _ find: () -> EurekaView?,
-        by body: (EurekaView?) throws(APIError) -> (Registration, LeaseRequest)
-    ) async throws(APIError) {
-        for _ in 0..<Self.maxAttempts {
-            let existing = find()
-            let (changed, lease) = try body(existing)
-            let registration: Registration = changed.withDefault(region: registry.region)
-            guard let instance = registration.instance else { throw Self.unknown(.notFound) }
-            let key = registry.layout.primaryKey(service: instance.service, id: instance.id)
-            let conditions = existing.map { [Precondition.modRevision($0.entry.modRevision)] } ?? []
-            var intents: [Intent] = []
-            if let old = existing?.entry.key, old != key {
-                intents.append(.delete(namespace: request.namespace, key: old, preconditions: conditions))
-            }
-            intents.append(
-                .put(
-                    namespace: request.namespace, key: key, value: .registration(registration), lease: lease,
-                    preconditions: intents.isEmpty ? conditions : []))
-            do throws(RegistryError) {
-                try await writer.apply(intents)
-                return
-            } catch .preconditionFailed {
-                continue
-            } catch {
-                throw APIError(error, failing: message)
-            }
-        }
-        throw APIError(.conflict, message, detail: "too many concurrent updates to the instance; try again")
+    /// - Parameter entry: The entry that was read, or nil to replace whatever has the key.
+    private func put(_ registration: Registration, lease: LeaseRequest, over entry: Entry?, _ request: EurekaRequest)
+        -> [Intent]
+    {
+        guard let instance = registration.instance else { return [] }
+        let key: [UInt8] = registry.layout.primaryKey(service: instance.service, id: instance.id)
+        let value = PutValue.registration(registration.withDefault(region: registry.region))
+        guard let entry else { return [.put(namespace: request.namespace, key: key, value: value, lease: lease)] }
+        return Intent.put(value, at: key, in: request.namespace, lease: lease, over: entry)
     }
 }

@@ -200,7 +200,7 @@ private struct FileEntry {
         registration.priority = try srvField("priority")
         registration.weight = try srvField("weight")
         registration.ttl = ttl ?? 0
-        if let locality { registration.instance = registration.instance?.replacing(locality: locality) }
+        if let locality { registration.instance?.explicitLocality = locality }
         let health = InstanceHealth(checks: try checks(of: registration, targetPolicy))
         return SourceItem(namespace: namespace, registration: registration.withHealth(health))
     }

@@ -12,8 +12,6 @@ struct SSDPAPI: Sendable {
     let registry: Registry
     let writer: any RegistryWriter
 
-    /// The maximum number of attempts at a change that conflicts with concurrent ones.
-    private static let maxAttempts = 8
     private static let changeFailed = APIError(
         .badRequest, "Failed to change the URNs", detail: "the body is not a valid URN list")
 
@@ -69,24 +67,13 @@ struct SSDPAPI: Sendable {
     /// Applies `body` to the current list and stores the result, retrying on conflicts.
     private func change(_ body: (inout SSDPNames) throws(APIError) -> Void) async throws(APIError) -> HTTPResponse {
         let (namespace, key) = SSDPURNList.storeLocation
-        for _ in 0..<Self.maxAttempts {
+        var names: SSDPNames = list.current().names
+        try await registry.update(through: writer, failing: Self.changeFailed.message) { () throws(APIError) in
             let entry = registry.entry(namespace: namespace, key: key)
-            var names = list.current().names
+            names = list.current().names
             try body(&names)
-            let condition = entry.map { Precondition.modRevision($0.modRevision) } ?? .absent
-            do throws(RegistryError) {
-                try await writer.apply([
-                    .put(
-                        namespace: namespace, key: key, value: .bytes(names.json), lease: .permanent,
-                        preconditions: [condition])
-                ])
-                return response(names)
-            } catch .preconditionFailed {
-                continue
-            } catch {
-                throw APIError(error, failing: Self.changeFailed.message)
-            }
+            return Intent.put(.bytes(names.json), at: key, in: namespace, lease: .permanent, over: entry)
         }
-        throw APIError(.conflict, Self.changeFailed.message, detail: "the list was changed concurrently; try again")
+        return response(names)
     }
 }

@@ -50,12 +50,13 @@ struct ExportedInstance: Equatable, Sendable {
     }
 
     private var registration: Registration {
-        let attributes = InstanceAttributes(
+        var attributes = InstanceAttributes(
             service: key.service, id: key.id, tags: tags, status: isHealthy ? "UP" : "DOWN", endpointType: endpointType,
             endpoint: "", origin: isWeightScaled ? "site" : "amalgam8")
+        attributes.explicitLocality = locality
         var registration = Registration(
             host: host, port: port, text: text, mail: isMail, ttl: min(ttl == 0 ? .max : ttl, PeerSites.maxTTL),
-            instance: attributes.replacing(locality: locality))
+            instance: attributes)
         registration.srvPriority = priority
         registration.srvWeight = weight
         return registration

@@ -47,27 +47,30 @@ struct InstancePatch: Sendable {
         var registration: Registration = stored
         if let weight {
             let api: StoredAPI? = StoredAPI.owner(ofOrigin: stored.instance?.origin)
-            if let field = api?.weightField, let instance = stored.instance,
-                let extra = instance.extra.flatMap({ try? JSONValue.parse($0) })
-            {
-                let changed: JSONValue = Self.replacing(field.path[...], in: extra, by: max(1, weight ?? field.default))
-                registration.instance = instance.replacing(extra: changed.serialized())
+            if let field = api?.weightField, let fields = stored.instance?.apiFields {
+                let number: Int = max(1, weight ?? field.default)
+                registration.instance?.apiFields = Self.replacing(field.path[...], in: fields, by: number)
             }
             registration.srvWeight = weight ?? api?.weightField?.default
         }
         if let priority { registration.srvPriority = priority }
         if let locality {
-            registration.instance = registration.instance?.replacing(locality: locality).withDefault(region: region)
+            registration.instance?.explicitLocality = locality
+            registration.instance = registration.instance?.withDefault(region: region)
         }
         if let tags { registration.instance = registration.instance?.replacing(tags: tags) }
         if let ttl { registration.ttl = ttl == 0 ? defaultTTL(stored.instance?.health?.checks ?? []) : ttl }
         return registration
     }
 
-    private static func replacing(_ path: ArraySlice<String>, in json: JSONValue, by number: Int) -> JSONValue {
-        guard let name = path.first else { return .integer(number) }
-        guard case .object(let members) = json else { return json }
-        return .object(members.map { ($0, $0 == name ? replacing(path.dropFirst(), in: $1, by: number) : $1) })
+    private static func replacing(_ path: ArraySlice<String>, in fields: [(String, JSONValue)], by number: Int)
+        -> [(String, JSONValue)]
+    {
+        fields.map { name, value in
+            guard name == path.first else { return (name, value) }
+            let nested: JSONValue? = value.objectValue.map { .object(replacing(path.dropFirst(), in: $0, by: number)) }
+            return (name, path.count == 1 ? .integer(number) : nested ?? value)
+        }
     }
 }
 

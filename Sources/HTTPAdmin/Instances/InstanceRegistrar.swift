@@ -3,9 +3,7 @@ import Basics
 import HTTPServer
 import RegistryStore
 
-/// The writes that depend on the stored instance, such as on who holds its ID (see `InstanceHolders`).
-///
-/// Such a write is conditional on the entry that it read, and is repeated if that has changed.
+/// The writes that depend on the stored instance, such as on who holds its ID.
 struct InstanceRegistrar: Sendable {
     /// The result of a registration.
     struct Grant: Sendable {
@@ -17,17 +15,11 @@ struct InstanceRegistrar: Sendable {
         var replaced: Entry?
     }
 
-    private enum Attempt {
-        case granted(Grant)
-        case taken(by: Entry)
-    }
-
     let registry: Registry
     let writer: any RegistryWriter
 
     /// How long the holder of a permanent instance lasts without a heartbeat, as `RegistryClient` assumes.
     private static let permanentMilliseconds: Int64 = 30_000
-    private static let maxAttempts: Int = 20
 
     // MARK: Registering
 
@@ -35,68 +27,68 @@ struct InstanceRegistrar: Sendable {
     func register(
         _ registration: Registration, _ body: RegistrationBody, lease: Int64?, in namespace: Namespace
     ) async throws(APIError) -> Grant {
-        let result: Attempt
-        do throws(RegistryError) {
-            result = try await retrying { () async throws(RegistryError) -> Attempt in
-                try await attempt(registration, body, lease: lease, in: namespace)
-            }
-        } catch {
-            throw APIError(error, failing: RegistrationBody.failed.message)
-        }
-        switch result {
-        case .granted(let grant): return grant
-        case .taken(let other):
-            throw APIError(
-                .conflict, "Another instance has taken the ID",
-                detail: "instance_id: registered for \(other.identity?.service ?? "") at \(other.endpointText)")
-        }
-    }
-
-    private func attempt(
-        _ registration: Registration, _ body: RegistrationBody, lease: Int64?, in namespace: Namespace
-    ) async throws(RegistryError) -> Attempt {
         let id: String = registration.instance?.id ?? ""
-        let isConditional: Bool = body.holder != nil || !body.replaces
-        let previous: Entry? =
-            isConditional ? try await find(id, in: namespace) : registry.entry(namespace: namespace, id: id)
-        var holders = InstanceHolders(of: previous)
-        if let previous, !previous.isCopied(by: body) {
-            // A holder may change its endpoint, and a client's registration takes precedence over a source.
-            let isOwn: Bool = body.holder.map { holders.names.contains($0) } ?? false
-            guard body.replaces || isOwn || previous.isFromSource else { return .taken(by: previous) }
-            holders = InstanceHolders()
-        }
-        var grant = Grant(lease: lease)
-        if let name = body.holder {
-            grant.lease = join(name, &holders, registration, over: previous, lease: lease)
-            grant.holders = holders.names
-        }
         let key: [UInt8] = registry.layout.primaryKey(service: body.service, id: id)
-        let receipt: Receipt = try await writer.apply([
-            .put(
-                namespace: namespace, key: key, value: .registration(holders.stored(in: registration)),
-                lease: body.leaseRequest(milliseconds: grant.lease),
-                preconditions: isConditional ? preconditions(over: previous, key: key, body, in: namespace) : [])
-        ])
+        let isConditional: Bool = body.holder != nil || !body.replaces
+        let failure: String = RegistrationBody.failed.message
+        var grant = Grant()
+        var previous: Entry?
+        let receipt: Receipt? = try await registry.update(through: writer, failing: failure) {
+            () async throws(APIError) in
+            if isConditional, registry.entry(namespace: namespace, id: id) == nil {
+                try await writer.fetchMissing([id], in: namespace, failing: failure)
+            }
+            previous = registry.entry(namespace: namespace, id: id)
+            var holders: [InstanceHolder] = try Self.holders(retainedFrom: previous, by: body)
+            var stored: Registration = registration
+            grant = Grant(lease: lease)
+            if let name = body.holder {
+                grant.lease = join(name, &holders, registration, over: previous, lease: lease)
+                grant.holders = holders.names
+            }
+            stored.instance?.holders = holders
+            let conditions = isConditional ? preconditions(over: previous, key: key, body, in: namespace) : []
+            let request: LeaseRequest = body.leaseRequest(milliseconds: grant.lease)
+            return [
+                .put(
+                    namespace: namespace, key: key, value: .registration(stored), lease: request,
+                    preconditions: conditions)
+            ]
+        }
         // The receipt is exact, but that of an external store may lack changes that the mirror received first.
-        let candidates: [Entry?] = receipt.changes.map(\.previous) + (registry.isMirror ? [previous] : [])
+        let candidates: [Entry?] = (receipt?.changes ?? []).map(\.previous) + (registry.isMirror ? [previous] : [])
         for case let entry? in candidates {
             guard let old = entry.identity, old.id.isExactly(id), !old.service.isExactly(body.service) else { continue }
             grant.replaced = entry
         }
-        return .granted(grant)
+        return grant
+    }
+
+    /// Throws 409 if the registration may not replace the instance that has its ID.
+    private static func holders(retainedFrom previous: Entry?, by body: RegistrationBody) throws(APIError)
+        -> [InstanceHolder]
+    {
+        guard let previous else { return [] }
+        if previous.isCopied(by: body) { return previous.holders }
+        // A holder may change its endpoint, and a client's registration takes precedence over a source.
+        if body.replaces || previous.holders.contains(where: { $0.name == body.holder }) || previous.isFromSource {
+            return []
+        }
+        throw APIError(
+            .conflict, "Another instance has taken the ID",
+            detail: "instance_id: registered for \(previous.identity?.service ?? "") at \(previous.endpointText)")
     }
 
     /// Adds a holder, and returns the lease to grant. Sharing never shortens a lease, because the other holders send
     /// their heartbeats at the pace that it requires.
     private func join(
-        _ name: String, _ holders: inout InstanceHolders, _ registration: Registration, over previous: Entry?,
+        _ name: String, _ holders: inout [InstanceHolder], _ registration: Registration, over previous: Entry?,
         lease requested: Int64?
     ) -> Int64? {
         let now: Int64 = SystemTime.unixMilliseconds()
         holders.remove(name, now: now)
         var granted: Int64? = requested
-        if let previous, !holders.names.isEmpty {
+        if let previous, !holders.isEmpty {
             let lease: LeaseInfo? = registry.leaseInfo(of: previous)
             let length: Int64 = lease?.lengthMilliseconds ?? Self.permanentMilliseconds
             granted = requested.map { max($0, length) }
@@ -112,11 +104,12 @@ struct InstanceRegistrar: Sendable {
 
     /// Whether a registration equals the stored one, apart from holders, check results and drains.
     private static func isSame(_ registration: Registration, as entry: Entry) -> Bool {
-        guard let stored = entry.registration else { return false }
+        guard var stored = entry.registration?.withHealth(nil) else { return false }
+        stored.instance?.holders = []
         var given: Registration = registration.withHealth(nil)
         given.host = given.host.canonical
         let checks: [HealthCheck] = registration.instance?.health?.checks ?? []
-        return InstanceHolders().stored(in: stored).withHealth(nil) == given && checks == (entry.health?.checks ?? [])
+        return stored == given && checks == (entry.health?.checks ?? [])
     }
 
     /// Returns the condition that the entry at `key` is still the one that was read.
@@ -137,16 +130,14 @@ struct InstanceRegistrar: Sendable {
     func apply(
         _ patch: InstancePatch, to id: String, in namespace: Namespace, defaultTTL: ([HealthCheck]) -> UInt32
     ) async throws(APIError) {
-        let conflict: String?
+        var conflict: String?
         do throws(RegistryError) {
-            conflict = try await retrying { () async throws(RegistryError) -> String? in
-                guard let entry = try await find(id, in: namespace), let stored = entry.registration else {
-                    throw .notFound(key: [])
-                }
+            try await registry.update(through: writer) { () async throws(RegistryError) in
+                let (entry, stored) = try await find(id, in: namespace)
                 try ScopedAccess.current?.check(instance: entry)
-                if let conflict = patch.conflict(with: entry) { return conflict }
-                try await store(patch.applied(to: stored, region: registry.region, defaultTTL: defaultTTL), over: entry)
-                return nil
+                conflict = patch.conflict(with: entry)
+                guard conflict == nil else { return [] }
+                return put(patch.applied(to: stored, region: registry.region, defaultTTL: defaultTTL), over: entry)
             }
         } catch {
             throw APIError(error, failing: InstancePatch.failure)
@@ -154,39 +145,27 @@ struct InstanceRegistrar: Sendable {
         if let conflict { throw APIError(.conflict, InstancePatch.failure, detail: conflict) }
     }
 
-    /// With gossip this must be a put, which no health change on another node overrides. An external store orders all
-    /// writes, and Redis compares the value and preserves the deadline only for an amend.
-    private func store(_ changed: Registration, over entry: Entry) async throws(RegistryError) {
-        let value = PutValue.registration(changed)
-        var intent = Intent.put(
-            namespace: entry.namespace, key: entry.key, value: value, lease: .keep,
-            preconditions: [.modRevision(entry.modRevision)])
-        if writer.takesSingleWrites {
-            // An amend alone would not be held to the client's quotas.
-            _ = try registry.plan([intent])
-            intent = .amend(namespace: entry.namespace, key: entry.key, value: value, modRevision: entry.modRevision)
-        }
-        try await writer.apply([intent])
+    /// Unlike an amend, a put is not overridden by a health change on another node.
+    private func put(_ changed: Registration, over entry: Entry) -> [Intent] {
+        Intent.put(.registration(changed), at: entry.key, in: entry.namespace, lease: .keep, over: entry)
     }
 
     // MARK: Renewing and releasing
 
     /// Renews an instance for one of its holders. Throws `notFound` if that client must register again.
     func renew(_ id: String, holder name: String, in namespace: Namespace) async throws(RegistryError) {
-        try await retrying { () async throws(RegistryError) in
-            guard let entry = try await find(id, in: namespace) else { throw .notFound(key: []) }
-            let stored = InstanceHolders(of: entry)
-            var holders: InstanceHolders = self.holders(of: entry)
-            let now: Int64 = SystemTime.unixMilliseconds()
-            let length: Int64 = registry.leaseInfo(of: entry)?.lengthMilliseconds ?? Self.permanentMilliseconds
-            guard holders.renew(name, deadline: now + length, now: now) else { throw .notFound(key: []) }
-            guard holders != stored else { return }
-            do throws(RegistryError) {
-                try await store(holders, in: entry)
-            } catch {
-                // A store that rejects writes may still accept the renewal.
-                if case .preconditionFailed = error { throw error }
+        do throws(RegistryError) {
+            try await registry.update(through: writer) { () async throws(RegistryError) in
+                let (entry, stored) = try await find(id, in: namespace)
+                var holders: [InstanceHolder] = self.holders(of: entry)
+                let now: Int64 = SystemTime.unixMilliseconds()
+                let length: Int64 = registry.leaseInfo(of: entry)?.lengthMilliseconds ?? Self.permanentMilliseconds
+                guard holders.renew(name, deadline: now + length, now: now) else { throw .notFound(key: []) }
+                return holders == entry.holders ? [] : amend(entry, stored, to: holders)
             }
+        } catch {
+            // A store that rejects writes may still accept the renewal.
+            if case .notFound = error { throw error }
         }
         try await writer.renew(namespace: namespace, id: id)
     }
@@ -194,7 +173,7 @@ struct InstanceRegistrar: Sendable {
     /// A non-blocking `renew` for a sole holder. Returns false and does nothing in any other case.
     func tryRenew(_ id: String, holder name: String, in namespace: Namespace) -> Bool {
         guard let entry = registry.lookUpForRenewal({ $0.entry(namespace: namespace, id: id) }),
-            ScopedAccess.current?.scope.includes(entry) != false, InstanceHolders(of: entry).isOnly(name)
+            ScopedAccess.current?.scope.includes(entry) != false, entry.holders.isOnly(name)
         else { return false }
         return registry.tryRenew(entry)
     }
@@ -209,22 +188,20 @@ struct InstanceRegistrar: Sendable {
     )
         async throws(RegistryError) -> [String]
     {
-        try await retrying { () async throws(RegistryError) -> [String] in
-            let found: Entry? = try await find(id, in: namespace)
-            var holders: InstanceHolders = self.holders(of: found)
-            guard let entry = found, holders.names.contains(name) else { throw .notFound(key: []) }
+        var holders: [InstanceHolder] = []
+        var removed: Entry?
+        try await registry.update(through: writer) { () async throws(RegistryError) in
+            let (entry, stored) = try await find(id, in: namespace)
+            (holders, removed) = (self.holders(of: entry), nil)
+            guard holders.names.contains(name) else { throw .notFound(key: []) }
             holders.remove(name, now: SystemTime.unixMilliseconds())
-            if holders.names.isEmpty {
-                if await retainIfCrashed(entry, exitStatus: exitStatus) { return [] }
-                try await writer.apply([
-                    .delete(namespace: namespace, key: entry.key, preconditions: [.modRevision(entry.modRevision)])
-                ])
-                await didDeregister(entry)
-            } else {
-                try await store(holders, in: entry)
-            }
-            return holders.names
+            guard holders.isEmpty else { return amend(entry, stored, to: holders) }
+            if await retainIfCrashed(entry, exitStatus: exitStatus) { return [] }
+            removed = entry
+            return [.delete(entry)]
         }
+        if let removed { await didDeregister(removed) }
+        return holders.names
     }
 
     /// Sets a crashed instance to `DOWN` and lets it expire, if its service has min-local. Other nodes could not tell a
@@ -241,50 +218,39 @@ struct InstanceRegistrar: Sendable {
             id: "program", type: CheckResult.crashType, state: .critical, output: "exit status \(exitStatus)",
             since: SystemTime.unixMilliseconds())
         // This replaces the checks, whose results a restarted program must not inherit.
-        var down: Registration = InstanceHolders().stored(in: stored).withHealth(InstanceHealth(results: [crash]))
+        var down: Registration = stored.withHealth(InstanceHealth(results: [crash]))
         down.instance = down.instance?.replacing(status: "DOWN")
-        return (try? await store(down, over: entry)) != nil
+        down.instance?.holders = []
+        return (try? await writer.apply(put(down, over: entry))) != nil
     }
 
-    private func holders(of entry: Entry?) -> InstanceHolders {
-        var holders = InstanceHolders(of: entry)
-        guard let entry, entry.lease != nil, holders.names.count > 1 else { return holders }
+    private func holders(of entry: Entry) -> [InstanceHolder] {
+        var holders: [InstanceHolder] = entry.holders
+        guard entry.lease != nil, holders.count > 1 else { return holders }
         let now: Int64 = SystemTime.unixMilliseconds()
         let length: Int64 = registry.leaseInfo(of: entry)?.lengthMilliseconds ?? Self.permanentMilliseconds
         holders.restartIfOutlasted(until: now + length, now: now)
         return holders
     }
 
-    /// Writes the holders as an amend, which does not renew the lease or undo a client's write on another node.
-    private func store(_ holders: InstanceHolders, in entry: Entry) async throws(RegistryError) {
-        guard let registration = entry.registration else { return }
-        try await writer.apply([
-            .amend(
-                namespace: entry.namespace, key: entry.key, value: .registration(holders.stored(in: registration)),
-                modRevision: entry.modRevision)
-        ])
+    /// Holders are written as an amend, which does not renew the lease or undo a client's write on another node.
+    private func amend(_ entry: Entry, _ stored: Registration, to holders: [InstanceHolder]) -> [Intent] {
+        var changed: Registration = stored
+        changed.instance?.holders = holders
+        return [.amend(entry, to: .registration(changed))]
     }
 
-    /// Returns the entry for an ID, including one that another node has just written to the external store.
-    private func find(_ id: String, in namespace: Namespace) async throws(RegistryError) -> Entry? {
-        if let entry = registry.entry(namespace: namespace, id: id) { return entry }
-        guard writer.hasContent else {
-            throw .unavailable(reason: "the external store has not been loaded yet", retryAfterSeconds: 1)
-        }
-        try await writer.fetchMissing(namespace: namespace, id: id)
-        return registry.entry(namespace: namespace, id: id)
-    }
-
-    private func retrying<Value>(_ write: () async throws(RegistryError) -> Value) async throws(RegistryError) -> Value
-    {
-        for attempt in 0..<Self.maxAttempts {
-            do throws(RegistryError) {
-                return try await write()
-            } catch {
-                guard case .preconditionFailed = error else { throw error }
+    /// Returns the instance with an ID, including one that another node has just written to the external store.
+    private func find(_ id: String, in namespace: Namespace) async throws(RegistryError) -> (Entry, Registration) {
+        if registry.entry(namespace: namespace, id: id) == nil {
+            guard writer.hasContent else {
+                throw .unavailable(reason: "the external store has not been loaded yet", retryAfterSeconds: 1)
             }
-            try? await Task.sleep(for: .milliseconds(Int.random(in: 0...attempt * 10)))
+            try await writer.fetchMissing(namespace: namespace, id: id)
         }
-        throw .unavailable(reason: "concurrent writes keep changing the instance", retryAfterSeconds: 1)
+        guard let entry = registry.entry(namespace: namespace, id: id), let registration = entry.registration else {
+            throw .notFound(key: [])
+        }
+        return (entry, registration)
     }
 }

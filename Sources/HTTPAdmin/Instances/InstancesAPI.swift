@@ -111,7 +111,7 @@ package struct InstancesAPI: Sendable {
         }
         let preconditions: [Precondition] = key == entry.key ? [.exists] : []
         var registration = try admit(body, id: id, replacing: entry, for: invocation, failing: failure)
-        if entry.isCopied(by: body) { registration = InstanceHolders(of: entry).stored(in: registration) }
+        if entry.isCopied(by: body) { registration.instance?.holders = entry.holders }
         intents.append(
             .put(
                 namespace: invocation.namespace, key: key, value: .registration(registration),

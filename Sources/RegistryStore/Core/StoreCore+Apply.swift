@@ -317,15 +317,3 @@ extension StoreCore {
         batch.slotsToRelease.append(previous.deadlineSlot)
     }
 }
-
-extension Intent {
-    var namespace: Namespace {
-        switch self {
-        case .put(let namespace, _, _, _, _), .renew(let namespace, _), .delete(let namespace, _, _),
-            .deleteRange(let namespace, _, _, _), .reassert(let namespace, _), .amend(let namespace, _, _, _, _),
-            .expire(let namespace, _, _):
-            return namespace
-        case .require(let read): return read.namespace
-        }
-    }
-}

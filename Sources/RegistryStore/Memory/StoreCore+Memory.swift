@@ -4,7 +4,7 @@ package import Basics
 extension StoreCore {
     /// The most that a status change, or the update of an API's record, may add to an entry out of the reserve.
     private static let maxStatusGrowth = 8_192
-    /// The most text that a change of weight or priority adds to an instance (see `ZeroFields`).
+    /// The most text that a change of weight or priority adds to an instance (see `ZeroField`).
     private static let maxMarkerBytes: Int = 64
     /// How far urgent entries may exceed the reserve. Replicated ones get twice as much, because nodes differ a little.
     private static let urgentBytes: Int = 256 << 10

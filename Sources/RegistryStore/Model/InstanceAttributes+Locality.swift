@@ -8,7 +8,6 @@ import JSON
 extension InstanceAttributes {
     /// The metadata key of a Consul service's mark.
     package static let localityKey: String = "regdns-locality"
-    static let localityField: String = "_locality"
     private static let impliedZoneSuffix: String = "/*"
 
     /// The locality that the instance states, whether explicitly or in its own data.
@@ -22,10 +21,10 @@ extension InstanceAttributes {
     }
 
     /// The locality that overrides the instance's own data.
-    package var explicitLocality: Locality? { localityMark.flatMap { Locality($0) } }
-
-    /// Returns a copy with another explicit locality, or without one.
-    package func replacing(locality: Locality?) -> InstanceAttributes { replacing(mark: locality?.description) }
+    package var explicitLocality: Locality? {
+        get { localityMark.flatMap { Locality($0) } }
+        set { self = replacing(mark: newValue?.description) }
+    }
 
     /// Returns a copy in which a bare zone has the region.
     package func withDefault(region: String?) -> InstanceAttributes {
@@ -54,33 +53,28 @@ extension InstanceAttributes {
         metadata == other.metadata && extra == other.extra && origin == other.origin || locality == other.locality
     }
 
-    private var hasMarkInMetadata: Bool { origin == "consul" }
-
     private var localityMark: String? {
-        if hasMarkInMetadata { return Self.text(at: [Self.localityKey], in: metadata) }
-        guard let extra, extra.count > 2, extra[2] == UInt8(ascii: "_") else { return nil }
-        return Self.text(at: [Self.localityField], in: extra)
+        isConsulService ? Self.text(at: [Self.localityKey], in: metadata) : self[.locality]?.stringValue
     }
 
     /// The metadata's `zone`, or else Eureka's availability zone. Either may be any text, which then does not count.
     private var impliedLocality: Locality? {
         if let zone = Self.text(at: ["zone"], in: metadata).flatMap({ Locality($0) }) { return zone }
-        guard !hasMarkInMetadata else { return nil }
+        guard !isConsulService else { return nil }
         return Self.text(at: ["dataCenterInfo", "metadata", "availability-zone"], in: extra).flatMap { Locality($0) }
     }
 
     private func replacing(mark: String?) -> InstanceAttributes {
-        guard mark != localityMark else { return self }
-        func fields(of document: [UInt8]?, marking name: String) -> [(String, JSONValue)] {
-            let stored: [(String, JSONValue)] = document.flatMap { try? JSONValue.parse($0) }?.objectValue ?? []
-            return (mark.map { [(name, .string($0))] } ?? []) + stored.filter { $0.0 != name }
+        var copy: InstanceAttributes = self
+        if !isConsulService {
+            copy[.locality] = mark.map(JSONValue.string)
+        } else if mark != localityMark {
+            var fields: [(String, JSONValue)] = metadata.flatMap { try? JSONValue.parse($0) }?.objectValue ?? []
+            fields.removeAll { $0.0 == Self.localityKey }
+            if let mark { fields.insert((Self.localityKey, .string(mark)), at: 0) }
+            copy = replacing(metadata: JSONValue.object(fields).serialized())
         }
-        if hasMarkInMetadata {
-            return replacing(metadata: JSONValue.object(fields(of: metadata, marking: Self.localityKey)).serialized())
-        }
-        let others: [(String, JSONValue)] = fields(of: ZeroFields().stored(in: extra), marking: Self.localityField)
-        let document: [UInt8]? = others.isEmpty ? nil : JSONValue.object(others).serialized()
-        return replacing(extra: ZeroFields(in: extra).stored(in: document))
+        return copy
     }
 
     private static func text(at path: [String], in document: [UInt8]?) -> String? {

@@ -1,4 +1,3 @@
-import Basics
 import JSON
 
 /// The names of the fields that sources set in `InstanceAttributes.extra`. They are stored and replicated, so they
@@ -10,17 +9,12 @@ private enum ExtraField {
 }
 
 extension InstanceAttributes {
-    /// Returns the `extra` JSON for an instance discovered in a Kubernetes namespace.
-    package static func extra(kubernetesNamespace name: String) -> [UInt8] {
-        JSONValue.object([(ExtraField.namespace, .string(name))]).serialized()
-    }
-
     /// Returns the `extra` JSON for a Kubernetes endpoint with a host name, which may be empty, and named ports.
     package static func extra(
-        kubernetesNamespace name: String, hostName: String, portNames: [String], locality: Locality? = nil
+        kubernetesNamespace name: String, hostName: String = "", portNames: [String] = [], locality: Locality? = nil
     ) -> [UInt8] {
         var fields: [(String, JSONValue)] = [(ExtraField.namespace, .string(name))]
-        if let locality { fields.insert((localityField, .string(locality.description)), at: 0) }
+        if let locality { fields.insert((Property.locality.rawValue, .string(locality.description)), at: 0) }
         if !hostName.isEmpty { fields.append((ExtraField.hostName, .string(hostName))) }
         if !portNames.isEmpty { fields.append((ExtraField.portNames, .array(portNames.map { .string($0) }))) }
         return JSONValue.object(fields).serialized()
@@ -28,23 +22,18 @@ extension InstanceAttributes {
 
     /// The host name of a Kubernetes endpoint, such as `db-0` in a StatefulSet. It stays the same when the pod is
     /// replaced.
-    package var kubernetesHostName: String? {
-        // Most instances have none, and searching is much cheaper than parsing.
-        guard let extra, SourceOrigin.mayBe(origin), extra.contains(text: ExtraField.hostName) else { return nil }
-        return field(ExtraField.hostName, in: extra)?.stringValue
-    }
+    package var kubernetesHostName: String? { sourceField(ExtraField.hostName)?.stringValue }
 
     /// The names that a Kubernetes service gives to the instance's port.
     package var kubernetesPortNames: [String] {
-        guard let extra, SourceOrigin.mayBe(origin) else { return [] }
-        return field(ExtraField.portNames, in: extra)?.arrayValue?.compactMap(\.stringValue) ?? []
+        sourceField(ExtraField.portNames)?.arrayValue?.compactMap(\.stringValue) ?? []
     }
 
     /// The Kubernetes namespace in which a source discovered the instance, or nil for all other instances.
-    package var kubernetesNamespace: String? {
-        // Fast path: this runs for every change, and most instances have no such data.
-        guard let extra, SourceOrigin.mayBe(origin), extra.contains(text: ExtraField.namespace) else { return nil }
-        return field(ExtraField.namespace, in: extra)?.stringValue
+    package var kubernetesNamespace: String? { sourceField(ExtraField.namespace)?.stringValue }
+
+    private func sourceField(_ name: String) -> JSONValue? {
+        extra != nil && SourceOrigin.mayBe(origin) ? field(named: name) : nil
     }
 
     /// The labels between the service and the domain in the instance's additional DNS names: the tags (as in
@@ -63,6 +52,3 @@ extension Entry {
         return SkyDNSMessage.defaultEndpoint(registration.host, registration.port)
     }
 }
-
-/// Returns nil for malformed JSON too: `extra` is opaque to the store, so it may contain anything.
-private func field(_ name: String, in extra: [UInt8]) -> JSONValue? { (try? JSONValue.parse(extra))?.member(name) }

@@ -56,21 +56,19 @@ package struct InstanceAttributes: Hashable, Sendable {
             endpoint: endpoint, metadata: metadata, extra: extra, health: stored, origin: origin, beside: self)
     }
 
-    /// Returns a copy with the non-nil arguments replaced, and with the same health. `status` is the owner's status.
-    package func replacing(status: String? = nil, tags: [String]? = nil, metadata: [UInt8]? = nil) -> InstanceAttributes
-    {
+    /// Returns a copy with the non-nil arguments replaced, and with the same health.
+    ///
+    /// - Parameters:
+    ///   - status: The owner's status.
+    ///   - extra: A whole document, such as that of a backup. Set `apiFields` or a property to change a part of it.
+    package func replacing(
+        id: String? = nil, status: String? = nil, tags: [String]? = nil, endpoint: String? = nil,
+        metadata: [UInt8]? = nil, extra: [UInt8]?? = nil, origin: String? = nil
+    ) -> InstanceAttributes {
         InstanceAttributes(
-            service: service, id: id, tags: tags ?? self.tags, status: status ?? ownerStatus,
-            endpointType: endpointType, endpoint: endpoint, metadata: metadata ?? self.metadata, extra: extra,
-            origin: origin
-        ).withHealth(health)
-    }
-
-    /// Returns a copy with other API-specific fields, and with the same health.
-    package func replacing(extra: [UInt8]?) -> InstanceAttributes {
-        InstanceAttributes(
-            service: service, id: id, tags: tags, status: ownerStatus, endpointType: endpointType, endpoint: endpoint,
-            metadata: metadata, extra: extra, origin: origin
+            service: service, id: id ?? self.id, tags: tags ?? self.tags, status: status ?? ownerStatus,
+            endpointType: endpointType, endpoint: endpoint ?? self.endpoint, metadata: metadata ?? self.metadata,
+            extra: extra ?? self.extra, origin: origin ?? self.origin, beside: self
         ).withHealth(health)
     }
 
@@ -94,12 +92,14 @@ package struct InstanceAttributes: Hashable, Sendable {
     package var endpoint: String { record.rare?.endpoint ?? record.address.text }
     /// The metadata as compact JSON, or nil if none was given. An explicit `null` is preserved.
     package var metadata: [UInt8]? { record.rare?.metadata }
-    /// API-specific fields as a compact JSON object, such as Eureka's instance data or Consul's checks.
+    /// `apiFields` and the properties that are stored beside them, as a compact JSON object.
     package var extra: [UInt8]? { record.rare?.extra }
     /// `extra` as it is stored and replicated, including health.
     package var storedExtra: [UInt8]? { record.rare?.health?.document ?? extra }
     /// The API or source that wrote the instance, such as `amalgam8`, `eureka`, `consul` or `docker`.
     package var origin: String { record.common.origin }
+
+    var isConsulService: Bool { origin == "consul" }
 
     /// Whether the status lets the instance resolve: it is `UP` in any case, or empty.
     package var isAnswering: Bool { record.common.isAnswering }

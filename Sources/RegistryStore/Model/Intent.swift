@@ -66,6 +66,46 @@ package enum Intent: Sendable {
     /// must come before the batch's writes to those keys. An external store checks it against its own data, so a batch
     /// of requirements alone confirms a read of the mirror.
     case require(ReadKeys)
+
+    /// The intent's key, or the start of its range.
+    package var target: EntryKey {
+        switch self {
+        case .put(let namespace, let key, _, _, _), .renew(let namespace, let key), .delete(let namespace, let key, _),
+            .reassert(let namespace, let key), .amend(let namespace, let key, _, _, _),
+            .expire(let namespace, let key, _), .deleteRange(let namespace, let key, _, _):
+            EntryKey(namespace, key)
+        case .require(let read): EntryKey(read.namespace, read.range.lower)
+        }
+    }
+
+    var namespace: Namespace { target.namespace }
+
+    /// Returns a client's write that fails unless the key still holds `entry`, or is still absent if that is nil.
+    package static func put(
+        _ value: PutValue, at key: [UInt8], in namespace: Namespace, lease: LeaseRequest, over entry: Entry?
+    ) -> [Intent] {
+        if let entry, entry.key != key {
+            // The instance moves to another service. Redis has one key for both, and allows one condition.
+            return [.delete(entry), .put(namespace: namespace, key: key, value: value, lease: lease)]
+        }
+        let condition: Precondition = entry.map { .modRevision($0.modRevision) } ?? .absent
+        return [.put(namespace: namespace, key: key, value: value, lease: lease, preconditions: [condition])]
+    }
+
+    /// Returns an amendment that fails if the entry has changed.
+    package static func amend(_ entry: Entry, to value: PutValue, lease: LeaseRequest = .keep) -> Intent {
+        .amend(namespace: entry.namespace, key: entry.key, value: value, modRevision: entry.modRevision, lease: lease)
+    }
+
+    /// Returns an expiry that fails if the entry has changed.
+    package static func expire(_ entry: Entry) -> Intent {
+        .expire(namespace: entry.namespace, key: entry.key, modRevision: entry.modRevision)
+    }
+
+    /// Returns a delete that fails if the entry has changed.
+    package static func delete(_ entry: Entry) -> Intent {
+        .delete(namespace: entry.namespace, key: entry.key, preconditions: [.modRevision(entry.modRevision)])
+    }
 }
 
 /// A range of keys as it was read. Every write to the range changes `count` or `modRevision`.

@@ -5,7 +5,7 @@ package import RegistryStore
 package enum RegistryMetrics {
     /// Returns a metric provider for a registry.
     package static func provider(_ registry: Registry) -> MetricProvider {
-        { families(registry.counts()) + [skippedValues(registry)] }
+        { families(registry.counts()) + [skippedValues(registry)] + registry.updates.metrics }
     }
 
     /// The maximum number of namespaces with their own series, which keeps scrapes small.

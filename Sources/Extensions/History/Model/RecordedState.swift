@@ -144,18 +144,13 @@ extension RecordedState {
     var followsChecks: Bool { api?.derivesTTL == true }
     var hasChosenLease: Bool { lease != nil && !followsChecks }
 
-    /// The fields of `extra` that change without a client changing the instance.
-    package var stateFields: Set<String> { api?.stateFields ?? ["holders"] }
-
     private var definition: Registration? {
-        guard var registration, let instance else { return registration }
+        guard var registration, var instance = instance?.withHealth(nil) else { return registration }
         if followsChecks { registration.ttl = 0 }
         if api?.weightField != nil { registration.weight = 0 }
-        let extra: JSONValue = instance.extra.flatMap { try? JSONValue.parse($0) } ?? [:]
-        registration.instance = InstanceAttributes(
-            service: instance.service, id: instance.id, tags: instance.tags, status: ownerStatus,
-            endpointType: instance.endpointType, endpoint: instance.endpoint, metadata: instance.metadata,
-            extra: Self.removing(stateFields, from: extra).serialized(), origin: origin)
+        (instance.holders, instance.lastDirty) = ([], nil)
+        instance.apiFields = Self.removing(api?.stateFields ?? [], from: .object(instance.apiFields)).objectValue ?? []
+        registration.instance = instance.replacing(status: ownerStatus, origin: origin)
         return registration
     }
 

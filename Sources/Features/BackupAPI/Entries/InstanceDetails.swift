@@ -88,11 +88,8 @@ struct InstanceDetails: Sendable, Equatable {
             (registration.mail, registration.group) = (dns.mail, dns.group)
             registration.targetStrip = dns.targetStrip
         }
-        registration.instance = plain.instance.map {
-            InstanceAttributes(
-                service: $0.service, id: $0.id, tags: $0.tags, status: $0.ownerStatus, endpointType: $0.endpointType,
-                endpoint: $0.endpoint, metadata: metadata ?? $0.metadata, extra: extra ?? $0.extra, origin: origin)
-        }
+        registration.instance = plain.instance?.withHealth(nil)
+            .replacing(metadata: metadata, extra: extra.map(Optional.some), origin: origin)
         return registration
     }
 }

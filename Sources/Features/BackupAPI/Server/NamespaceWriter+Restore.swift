@@ -1,4 +1,5 @@
 import APISupport
+import Basics
 import FeatureAPI
 import HTTPServer
 import HealthChecks
@@ -10,7 +11,6 @@ import RegistryStore
 extension NamespaceWriter {
     /// Concurrent writes share a disk sync or a round trip to the external store.
     private static let concurrency = 32
-    private static let maxAttempts = 8
     static let restoreError = APIError(.badRequest, "Failed to restore", detail: "")
 
     /// Throws if the store cannot accept writes at all. A problem with one entry is reported in its result.
@@ -68,14 +68,8 @@ extension NamespaceWriter {
     }
 
     private func runConcurrently(_ requests: [Request]) async throws(APIError) -> [RestoreResult] {
-        var results = [Result<RestoreResult, APIError>](repeating: .success(RestoreResult(.ok)), count: requests.count)
-        await withTaskGroup(of: (Int, Result<RestoreResult, APIError>).self) { group in
-            for (index, request) in requests.enumerated() {
-                group.addTask {
-                    (index, await OperatorRestore.$isActive.withValue(isOperator) { await result(of: request) })
-                }
-            }
-            for await (index, result) in group { results[index] = result }
+        let results: [Result<RestoreResult, APIError>] = await requests.concurrentMap { request in
+            await OperatorRestore.$isActive.withValue(isOperator) { await result(of: request) }
         }
         return try results.map { result throws(APIError) in try result.get() }
     }
@@ -142,7 +136,7 @@ extension NamespaceWriter {
             let (key, value) = (DirectoryMarker.key(of: path), DirectoryMarker(end: nil).value)
             return try await commit(at: location, changes: location.entry(key) == nil) {
                 if expires(directory: path, in: location.registry) { return .skip(Self.expiringDirectoryReason) }
-                return .write([location.put(key, .bytes(value), over: location.entry(key))])
+                return .write(location.put(key, value, over: location.entry(key)))
             }
         case .apiRecord(_, let value):
             try requireKeyStore()
@@ -174,13 +168,9 @@ extension NamespaceWriter {
         switch restored {
         case .requiresNode(let node): return .skip(Self.reason(requiring: node, command: "restore"))
         case .write(let registration, let others, let warning):
-            let (location, value) = (mainLocation(tenant), PutValue.registration(registration))
-            guard current == nil, let holder, holder.derivedIdentity == nil else {
-                return .write([location.put(key, value, over: current)] + others, warning: warning)
-            }
-            // The instance has moved to another service. Redis treats both as one key and allows one condition.
-            let put = Intent.put(namespace: tenant, key: key, value: value, lease: .permanent)
-            return .write([location.delete(holder), put] + others, warning: warning)
+            let replaced: Entry? = current ?? (holder?.derivedIdentity == nil ? holder : nil)
+            let put = Intent.put(.registration(registration), at: key, in: tenant, lease: .permanent, over: replaced)
+            return .write(put + others, warning: warning)
         }
     }
 
@@ -198,7 +188,7 @@ extension NamespaceWriter {
         guard let attributes = attributeIntents(of: key, isDeleting: false, at: location) else {
             return .skip(Self.lockedReason)
         }
-        return .write(confinement(of: key) + [location.put(key.key, .bytes(key.value), over: current)] + attributes)
+        return .write(confinement(of: key) + location.put(key.key, key.value, over: current) + attributes)
     }
 
     /// Returns nil if a lock protects the key.
@@ -252,11 +242,7 @@ extension NamespaceWriter {
             guard let target = DrainRecord.Target(entryName: id.name) else {
                 throw Self.restoreError.with(detail: "name: expected instance/<ID> or host/<address>")
             }
-            do throws(RegistryError) {
-                if !isDryRun { try await api.health.undrain(target, in: tenant) }
-            } catch {
-                throw APIError(error, failing: "Failed to delete the drain")
-            }
+            if !isDryRun { try await delete(target) }
         case .consulNode, .consulSession:
             let section = try api.section(of: .consul)
             if !isDryRun { try await section?.pruneRecord(named: name, in: tenant) }
@@ -269,11 +255,19 @@ extension NamespaceWriter {
         return try await commit { planDelete(location.entry(key), at: location) }
     }
 
+    func delete(_ drain: DrainRecord.Target) async throws(APIError) {
+        do throws(RegistryError) {
+            try await api.health.undrain(drain, in: tenant)
+        } catch {
+            throw APIError(error, failing: "Failed to delete the drain")
+        }
+    }
+
     private func planDelete(_ entry: Entry?, at location: Location, with others: [Intent] = []) -> Decision {
         guard let entry else { return .write([]) }
         guard location.registry === registry else { return .skip(Self.sharedReason) }
         if let reason = skipReason(of: entry, in: registry) { return .skip(reason) }
-        return .write([location.delete(entry)] + others)
+        return .write([.delete(entry)] + others)
     }
 
     // MARK: Protected entries
@@ -314,13 +308,8 @@ extension NamespaceWriter {
 
         func entry(_ key: [UInt8]) -> Entry? { registry.entry(namespace: namespace, key: key) }
 
-        func put(_ key: [UInt8], _ value: PutValue, over current: Entry?) -> Intent {
-            let condition = current.map { Precondition.modRevision($0.modRevision) } ?? .absent
-            return .put(namespace: namespace, key: key, value: value, lease: .permanent, preconditions: [condition])
-        }
-
-        func delete(_ entry: Entry) -> Intent {
-            .delete(namespace: namespace, key: entry.key, preconditions: [.modRevision(entry.modRevision)])
+        func put(_ key: [UInt8], _ value: [UInt8], over current: Entry?) -> [Intent] {
+            Intent.put(.bytes(value), at: key, in: namespace, lease: .permanent, over: current)
         }
     }
 
@@ -375,21 +364,23 @@ extension NamespaceWriter {
     private func commit(
         to writer: (any RegistryWriter)? = nil, _ decide: () throws(APIError) -> Decision
     ) async throws(APIError) -> RestoreResult {
-        for _ in 0..<Self.maxAttempts {
-            switch try decide() {
-            case .skip(let reason): return RestoreResult(.skipped, reason: reason)
-            case .write(let intents, let warning):
-                do throws(RegistryError) {
-                    if isDryRun { try ScopedAccess.current?.check(intents) }
-                    if !isDryRun, !intents.isEmpty { try await (writer ?? api.writer).apply(intents) }
-                    return RestoreResult(.ok, reason: warning)
-                } catch .preconditionFailed, .notFound {
-                    continue
-                } catch {
-                    throw APIError(error, failing: Self.restoreError.message)
-                }
-            }
+        func convert(_ error: RegistryError) -> APIError {
+            // Unlike an outage, this concerns only one entry.
+            error == .contended
+                ? Self.restoreError.with(detail: "another client keeps changing it")
+                : APIError(error, failing: Self.restoreError.message)
         }
-        return RestoreResult(.failed, reason: "another client keeps changing it")
+        var result = RestoreResult(.ok)
+        try await registry.update(through: writer ?? api.writer, mappingErrors: convert) { () throws(APIError) in
+            switch try decide() {
+            case .skip(let reason): result = RestoreResult(.skipped, reason: reason)
+            case .write(let intents, let warning):
+                result = RestoreResult(.ok, reason: warning)
+                guard isDryRun else { return intents }
+                try ScopedAccess.require { access throws(RegistryError) in try access.check(intents) }
+            }
+            return []
+        }
+        return result
     }
 }

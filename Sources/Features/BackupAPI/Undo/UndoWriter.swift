@@ -1,4 +1,5 @@
 import APISupport
+import Basics
 import DNSWire
 import FeatureAPI
 import HTTPServer
@@ -12,7 +13,6 @@ struct UndoWriter: Sendable {
     static let failure: APIError = APIError(.conflict, "Failed to undo", detail: "")
     /// Concurrent writes share a disk sync or a round trip to the external store.
     private static let concurrency: Int = 32
-    private static let maxAttempts: Int = 8
 
     private let writer: NamespaceWriter
     private let id: HistoryID
@@ -59,32 +59,25 @@ struct UndoWriter: Sendable {
     }
 
     private func revert(_ steps: [UndoStep], at due: [Int], into results: inout [UndoStep]) async {
-        for start in stride(from: 0, to: due.count, by: Self.concurrency) {
-            await withTaskGroup(of: (Int, UndoStep).self) { group in
-                for index in due[start...].prefix(Self.concurrency) {
-                    group.addTask {
-                        // Swift 6.3's optimizer corrupts `index` if the tuple itself contains the `try await`.
-                        let result: UndoStep = await result(ofReverting: steps[index])
-                        return (index, result)
-                    }
-                }
-                for await (index, result) in group { results[index] = result }
+        for batch in due.batches(of: Self.concurrency) {
+            let reverted: [UndoStep] = await batch.concurrentMap { await result(ofReverting: steps[$0]) }
+            for (index, result) in zip(batch, reverted) { results[index] = result }
+        }
+    }
+
+    private func result(ofReverting step: UndoStep, reusesLease: Bool = true) async -> UndoStep {
+        var result: UndoStep = step
+        var storeError: RegistryError?
+        func convert(_ error: RegistryError) -> APIError {
+            storeError = error
+            return APIError(error, failing: Self.failure.message)
+        }
+        do throws(APIError) {
+            try await registry.update(through: writer.api.writer, mappingErrors: convert) { () throws(APIError) in
+                let planned: (step: UndoStep, intents: [Intent]) = try plan(step, reusesLease: reusesLease)
+                result = planned.step
+                return step.state.kind == .drain ? [] : planned.intents
             }
-        }
-    }
-
-    private func result(ofReverting step: UndoStep) async -> UndoStep {
-        do {
-            return try await revert(step)
-        } catch {
-            return step.with(.failed, error.detail)
-        }
-    }
-
-    private func revert(_ step: UndoStep) async throws(APIError) -> UndoStep {
-        var reusesLease: Bool = true
-        for _ in 0..<Self.maxAttempts {
-            let (result, intents): (UndoStep, [Intent]) = try plan(step, reusesLease: reusesLease)
             guard result.status == .ok else { return result }
             if step.state.kind == .node, let node = step.before?.document {
                 let warning: String? = try await writer.api.section(of: .consul)?
@@ -93,29 +86,23 @@ struct UndoWriter: Sendable {
             }
             if let drain = step.before?.drain {
                 try await writer.write(drain)
-                return result
+            } else if let drain = step.after?.drain {
+                try await writer.delete(drain.target)
             }
-            do throws(RegistryError) {
-                if let drain = step.after?.drain {
-                    try await writer.api.health.undrain(drain.target, in: tenant)
-                } else {
-                    try await writer.api.writer.apply(intents)
-                }
-                return result
-            } catch .unknownLease {
-                reusesLease = false
-            } catch .preconditionFailed, .notFound {
-                continue
-            } catch {
-                throw APIError(error, failing: Self.failure.message)
+            return result
+        } catch {
+            if case .unknownLease? = storeError, reusesLease {
+                return await self.result(ofReverting: step, reusesLease: false)
             }
+            return step.with(storeError == .contended ? .conflict : .failed, error.detail)
         }
-        return step.with(.conflict, "another client keeps changing it")
     }
 
     // MARK: Planning
 
-    private func plan(_ step: UndoStep, reusesLease: Bool = true) throws(APIError) -> (step: UndoStep, [Intent]) {
+    private func plan(_ step: UndoStep, reusesLease: Bool = true) throws(APIError) -> (
+        step: UndoStep, intents: [Intent]
+    ) {
         if let policy = step.policyService.flatMap({ policies[$0] }) { return try plan(step, of: policy) }
         let namespace: Namespace = tenant.with(step.state.kind.namespaceKind)
         let atKey: Entry? = registry.entry(namespace: namespace, key: step.state.key)
@@ -133,7 +120,7 @@ struct UndoWriter: Sendable {
             }
             return (step, [])
         }
-        var (intents, warning): ([Intent], String?) = (entry.map { [Self.delete($0)] } ?? [], nil)
+        var (intents, warning): ([Intent], String?) = (entry.map { [.delete($0)] } ?? [], nil)
         if let before = step.before, let value = before.value {
             if let record = before.record {
                 guard !hasNewerRecord(at: record.owner) else {
@@ -143,7 +130,8 @@ struct UndoWriter: Sendable {
             }
             // The lease of an etcd client may have outlived its key, and is still renewed.
             let shared: LeaseRequest? = reusesLease ? before.lease?.sharedID.map { .shared($0) } : nil
-            intents = put(.bytes(value), at: before.key, in: namespace, lease: shared ?? lease(of: before), over: entry)
+            intents = Intent.put(
+                .bytes(value), at: before.key, in: namespace, lease: shared ?? lease(of: before), over: entry)
         } else if let before = step.before {
             if let saved = before.registration, let instance = saved.instance,
                 let reason = try writer.section(of: instance)?.conflict(revertingTo: saved, in: tenant)
@@ -156,7 +144,7 @@ struct UndoWriter: Sendable {
         return (step.with(.ok, warning), intents)
     }
 
-    private func plan(_ step: UndoStep, of policy: PolicyUndo) throws(APIError) -> (step: UndoStep, [Intent]) {
+    private func plan(_ step: UndoStep, of policy: PolicyUndo) throws(APIError) -> (step: UndoStep, intents: [Intent]) {
         let entries: [Entry] = registry.policyEntries(of: policy.service, in: tenant)
         let current: PolicyUndo.Parts = PolicyUndo.parts(of: entries)
         if current == policy.before { return (step.with(.unchanged), []) }
@@ -192,7 +180,10 @@ struct UndoWriter: Sendable {
         if let section {
             restored = try section.restoredInstance(saved, isLocalClient: writer.isLocalClient, in: tenant)
         } else {
-            if let current = entry?.instance { saved.instance = instance.keeping(before.stateFields, of: current) }
+            if let current = entry?.instance, current.origin == instance.origin, current.endpoint == instance.endpoint {
+                saved.instance?.holders = current.holders
+                saved.instance?.lastDirty = current.lastDirty
+            }
             let health: InstanceHealth = before.instance?.health ?? InstanceHealth()
             let isPinned: Bool = health.localRegistrant != nil || saved.hasLoopbackTarget(among: health.checks)
             let home: String? = health.node.isEmpty ? nil : health.home ?? health.node
@@ -209,25 +200,9 @@ struct UndoWriter: Sendable {
             let key: [UInt8] =
                 entry?.key == hidden ? hidden : registry.layout.primaryKey(service: instance.service, id: instance.id)
             let lease: LeaseRequest = section?.lease(of: registration) ?? lease(of: before)
-            return (put(.registration(registration), at: key, in: tenant, lease: lease, over: entry) + others, warning)
+            let put: [Intent] = Intent.put(.registration(registration), at: key, in: tenant, lease: lease, over: entry)
+            return (put + others, warning)
         }
-    }
-
-    private func put(
-        _ value: PutValue, at key: [UInt8], in namespace: Namespace, lease: LeaseRequest, over entry: Entry?
-    )
-        -> [Intent]
-    {
-        if let entry, entry.key != key {
-            // Redis has one key for an instance in any service, and allows one condition.
-            return [Self.delete(entry), .put(namespace: namespace, key: key, value: value, lease: lease)]
-        }
-        let condition: Precondition = entry.map { .modRevision($0.modRevision) } ?? .absent
-        return [.put(namespace: namespace, key: key, value: value, lease: lease, preconditions: [condition])]
-    }
-
-    private static func delete(_ entry: Entry) -> Intent {
-        .delete(namespace: entry.namespace, key: entry.key, preconditions: [.modRevision(entry.modRevision)])
     }
 
     private func terms(of entry: Entry) -> LeaseTerms? {
@@ -244,19 +219,5 @@ struct UndoWriter: Sendable {
             ? terms.milliseconds
             : writer.api.leases.milliseconds(requestedSeconds: 0, checks: state.instance?.health?.checks ?? [])
         return terms.isSuspended ? .suspended(milliseconds: length) : .own(milliseconds: length)
-    }
-}
-
-extension InstanceAttributes {
-    /// Returns a copy that has these fields of another's `extra`, such as the current holders.
-    fileprivate func keeping(_ names: Set<String>, of current: InstanceAttributes) -> InstanceAttributes {
-        func fields(of extra: [UInt8]?) -> [(String, JSONValue)] {
-            extra.flatMap { try? JSONValue.parse($0) }?.objectValue ?? []
-        }
-        guard current.origin == origin, current.endpoint == endpoint, current.extra != extra else { return self }
-        let merged: [(String, JSONValue)] =
-            fields(of: extra).filter { !names.contains($0.0) }
-            + fields(of: current.extra).filter { names.contains($0.0) }
-        return replacing(extra: merged.isEmpty ? nil : JSONValue.object(merged).serialized())
     }
 }

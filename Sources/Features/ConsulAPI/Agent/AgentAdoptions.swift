@@ -76,7 +76,7 @@ final class AgentAdoptions: Sendable {
                 let record = ServiceRecord(consul: entry), record.isAdopted
             else { return [] }
             let deletes: [Intent] = [
-                .delete(namespace: namespace, key: entry.key, preconditions: [.modRevision(entry.modRevision)]),
+                .delete(entry),
                 .delete(namespace: namespace.with(.health), key: DrainRecord.Target.instance(id: storeID).key),
             ]
             return deletes

@@ -143,8 +143,7 @@ struct AgentFailures {
         guard since <= now - retention else { return since + retention }
         try await changes.applyWithRetry {
             // A newer entry is examined when its change arrives.
-            key.entry(in: changes.registry)?.modRevision == entry.modRevision
-                ? [.expire(namespace: entry.namespace, key: entry.key, modRevision: entry.modRevision)] : []
+            key.entry(in: changes.registry)?.modRevision == entry.modRevision ? [.expire(entry)] : []
         }
         return nil
     }

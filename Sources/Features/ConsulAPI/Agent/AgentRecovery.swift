@@ -160,9 +160,7 @@ struct AgentRecovery: Sendable {
     private func removal(of key: RecordKey) -> [Intent] {
         guard let entry = key.entry(in: changes.registry) else { return [] }
         // In a cluster the name may belong to another node. That node undoes an expiry, and needs its heartbeats.
-        guard !changes.registry.isReplicating else {
-            return [.expire(namespace: entry.namespace, key: entry.key, modRevision: entry.modRevision)]
-        }
+        guard !changes.registry.isReplicating else { return [.expire(entry)] }
         let checks: [Check]? = key.isNode ? NodeRecord(entry)?.checks : ServiceRecord(consul: entry)?.checks
         return [.delete(namespace: entry.namespace, key: entry.key)]
             + changes.heartbeatIntents(

@@ -27,7 +27,8 @@ extension ConsulAPI {
         else { return [] }
         var record = known.asDefinedAtAgent
         if record.enableTagOverride { record.tags = known.tags }
-        return changes.registrationIntents(record, over: entry, known, heartbeats: [], in: key.namespace)
+        return changes.registrationIntents(
+            record, over: entry, known, heartbeats: [], rewriting: entry, in: key.namespace)
     }
 }
 

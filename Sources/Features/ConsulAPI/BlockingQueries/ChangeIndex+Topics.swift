@@ -58,9 +58,8 @@ extension ChangeIndex {
             before.service == after.service, before.tags == after.tags, before.endpoint == after.endpoint,
             before.metadata == after.metadata
         else { return true }
-        func definition(_ instance: InstanceAttributes) -> JSONValue? {
-            guard case .object(let fields)? = instance.extra.flatMap({ try? JSONValue.parse($0) }) else { return nil }
-            return .object(fields.filter { $0.0 != "Checks" && $0.0 != "IsNodeCritical" })
+        func definition(_ instance: InstanceAttributes) -> JSONValue {
+            .object(instance.apiFields.filter { $0.0 != "Checks" && $0.0 != "IsNodeCritical" })
         }
         return before.extra != after.extra && definition(before) != definition(after)
     }

@@ -5,8 +5,6 @@ import RegistryStore
 extension KeyValues {
     /// The maximum size of a value, and of the body of a transaction, in bytes. It is Consul's default for both.
     static let maxBodyBytes = 512 << 10
-    /// The maximum number of attempts when a write conflicts with a concurrent one.
-    private static let maxAttempts = 32
 
     func put(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
         try checkPath(request, isPrefix: false)
@@ -116,31 +114,24 @@ extension KeyValues {
         _ tenant: Namespace, usesSnapshot: Bool = false, failing message: String = "The key was not changed",
         _ body: (inout KeyTransaction) throws(APIError) -> Value
     ) async throws(APIError) -> (result: Value, revision: Int64) {
-        for _ in 0..<Self.maxAttempts {
-            let (result, requirements, writes) = try draft(tenant, usesSnapshot: usesSnapshot, body)
-            // Redis stores no keys, so there is nothing to confirm.
-            if writes.isEmpty, writer.takesSingleWrites { return (result, registry.revision) }
-            do throws(RegistryError) {
-                return (result, try await writer.apply(requirements + writes).revision)
-            } catch .preconditionFailed, .notFound {
-                continue
-            } catch .limitExceeded("intents", let count, let limit) {
-                throw APIError(
-                    .contentTooLarge, "Transaction is too large for the store",
-                    detail: "it needs \(count) writes or comparisons, and the limit is \(limit)")
-            } catch {
-                throw APIError(ofConsul: error, failing: message)
+        func convert(_ error: RegistryError) -> APIError {
+            guard case .limitExceeded("intents", let count, let limit) = error else {
+                return APIError(ofConsul: error, failing: message)
             }
+            return APIError(
+                .contentTooLarge, "Transaction is too large for the store",
+                detail: "it needs \(count) writes or comparisons, and the limit is \(limit)")
         }
-        throw APIError(.serviceUnavailable, message, detail: "too many concurrent updates", retryAfterSeconds: 1)
-    }
-
-    /// The draft ends here, because a snapshot that outlived it would make the store copy what it writes.
-    private func draft<Value>(
-        _ tenant: Namespace, usesSnapshot: Bool, _ body: (inout KeyTransaction) throws(APIError) -> Value
-    ) throws(APIError) -> (Value, requirements: [Intent], writes: [Intent]) {
-        var transaction = KeyTransaction(self, tenant: tenant, snapshot: usesSnapshot ? registry.snapshot() : nil)
-        let result = try body(&transaction)
-        return (result, transaction.requirements, transaction.writes)
+        var result: Value?
+        let receipt: Receipt? = try await registry.update(through: writer, mappingErrors: convert) {
+            () throws(APIError) in
+            // The draft ends here, because a snapshot that outlived it would make the store copy what it writes.
+            var draft = KeyTransaction(self, tenant: tenant, snapshot: usesSnapshot ? registry.snapshot() : nil)
+            result = .some(try body(&draft))
+            // Redis stores no keys, so there is nothing to confirm.
+            return draft.writes.isEmpty && writer.takesSingleWrites ? [] : draft.requirements + draft.writes
+        }
+        guard let result else { preconditionFailure("update plans at least once") }
+        return (result, receipt?.revision ?? registry.revision)
     }
 }

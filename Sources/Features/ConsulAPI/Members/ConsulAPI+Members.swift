@@ -1,3 +1,4 @@
+import Basics
 import HTTPServer
 import HealthChecks
 import JSON
@@ -51,13 +52,9 @@ extension ConsulAPI {
             throw APIError(.internalServerError, "agent: No node found with name '\(name)'", detail: "")
         }
         let keys = Array(inventory.records(ofNode: name))
-        for start in stride(from: 0, to: keys.count, by: Self.removalsPerWrite) {
+        for batch in keys.batches(of: Self.removalsPerWrite) {
             // Unlike a deletion, an expiry lets the agent restore its services if it returns.
-            try await changes.applyWithRetry {
-                keys[start...].prefix(Self.removalsPerWrite).compactMap { $0.entry(in: changes.registry) }.map {
-                    .expire(namespace: $0.namespace, key: $0.key, modRevision: $0.modRevision)
-                }
-            }
+            try await changes.applyWithRetry { batch.compactMap { $0.entry(in: changes.registry) }.map(Intent.expire) }
         }
         await memberMonitor.update()
     }

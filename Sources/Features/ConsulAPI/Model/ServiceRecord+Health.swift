@@ -127,12 +127,9 @@ extension ServiceRecord {
     }
 
     private func registration(from base: Registration, results: [CheckResult]) -> Registration {
-        guard let instance = base.instance else { return base }
-        var registration = base
-        registration.instance = InstanceAttributes(
-            service: instance.service, id: instance.id, tags: instance.tags, status: ownerStatus,
-            endpointType: instance.endpointType, endpoint: instance.endpoint, metadata: instance.metadata,
-            extra: ZeroFields(in: instance.extra).stored(in: extra.serialized()), origin: instance.origin)
+        var registration: Registration = base.withHealth(nil)
+        registration.instance = registration.instance?.replacing(status: ownerStatus)
+        registration.instance?.apiFields = extra.objectValue ?? []
         let hasAgent = !results.isEmpty && (isOfAgent || checks.contains(where: \.isOfAgent))
         return registration.withHealth(
             InstanceHealth(results: results, node: hasAgent ? node : health?.node ?? "", drain: health?.drain))

@@ -176,7 +176,7 @@ struct ServiceRecord: Sendable {
         return Registration(host: dnsHost, port: port, weight: weight, instance: attributes)
     }
 
-    /// The Consul fields that a `Registration` has no property for. They are stored as `InstanceAttributes.extra`.
+    /// The Consul fields that a `Registration` has no property for. They are the instance's `apiFields`.
     var extra: JSONValue {
         let weightsShown = JSONValue.object([
             ("Passing", .number("\(weights.passing)")), ("Warning", .number("\(weights.warning)")),

@@ -10,8 +10,8 @@ extension ConsulChanges {
     ///   - entry: The instance that has the service's ID, which may belong to another API.
     ///   - known: That instance's record, if it is a Consul service.
     ///   - heartbeats: The checks whose TTL restarts.
-    ///   - original: The entry that regdns rewrites without a new registration. Its priority and a weight of 0, which
-    ///     Consul's fields cannot hold, are preserved.
+    ///   - original: The entry that regdns rewrites without a new registration. Its priority, a weight of 0 and a
+    ///     status override, which Consul's fields cannot hold, are preserved.
     func registrationIntents(
         _ record: ServiceRecord, over entry: Entry?, _ known: ServiceRecord?, heartbeats: [String],
         rewriting original: Entry? = nil, in namespace: Namespace
@@ -23,6 +23,7 @@ extension ConsulChanges {
         if let stored = original?.registration {
             base.srvPriority = stored.srvPriority
             if stored.srvWeight == 0 { base.srvWeight = 0 }
+            base.instance?.statusOverride = stored.instance?.statusOverride
         }
         let registration = record.registration(from: base, replacing: known, context)
         let key = registry.layout.primaryKey(service: record.name, id: record.storeID)
@@ -30,14 +31,7 @@ extension ConsulChanges {
         var intents: [Intent] = []
         // Skip an unchanged registration, so that it wakes no blocking queries.
         if entry?.registration != registration || lease != .keep {
-            let condition = entry.map { Precondition.modRevision($0.modRevision) } ?? .absent
-            if let entry, entry.key != key {
-                intents.append(.delete(namespace: namespace, key: entry.key, preconditions: [condition]))
-            }
-            intents.append(
-                .put(
-                    namespace: namespace, key: key, value: .registration(registration), lease: lease,
-                    preconditions: intents.isEmpty ? [condition] : []))
+            intents = Intent.put(.registration(registration), at: key, in: namespace, lease: lease, over: entry)
         } else if let intent = entry.flatMap(intent(repeating:)) {
             intents.append(intent)
         }
@@ -105,7 +99,7 @@ extension ConsulChanges {
         guard let value else { return cause == .request ? intent(repeating: entry) : nil }
         let isRawService = entry.storedValue != nil && entry.instance != nil
         return cause != .request && !isRawService
-            ? .amend(namespace: namespace, key: key, value: value, modRevision: revision, lease: lease)
+            ? .amend(entry, to: value, lease: lease)
             : .put(namespace: namespace, key: key, value: value, lease: lease, preconditions: [.modRevision(revision)])
     }
 

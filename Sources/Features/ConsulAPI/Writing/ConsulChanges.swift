@@ -14,9 +14,6 @@ struct ConsulChanges: Sendable {
     let registrants: CheckRegistrants
     let clock: RegistryClock
 
-    /// The maximum number of attempts when a write conflicts with a concurrent one.
-    private static let maxAttempts = 8
-
     /// The reason for a write, which determines its precedence in a cluster.
     enum Cause {
         /// A client's request. It counts as a write even if it changes nothing.
@@ -261,17 +258,7 @@ struct ConsulChanges: Sendable {
     /// Applies the intents that `body` returns, and calls it again on a conflict. Returns nil if there are none.
     @discardableResult
     func applyWithRetry(_ body: () throws(APIError) -> [Intent]) async throws(APIError) -> Receipt? {
-        for _ in 0..<Self.maxAttempts {
-            let intents = try body()
-            if intents.isEmpty { return nil }
-            do throws(RegistryError) {
-                return try await writer.apply(intents)
-            } catch .preconditionFailed, .notFound {
-                continue
-            } catch {
-                throw APIError(ofConsul: error, failing: Self.failure)
-            }
-        }
-        throw APIError(.conflict, Self.failure, detail: "too many concurrent updates; try again")
+        try await registry.update(
+            through: writer, mappingErrors: { APIError(ofConsul: $0, failing: Self.failure) }, body)
     }
 }

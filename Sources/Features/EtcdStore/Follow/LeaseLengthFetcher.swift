@@ -1,3 +1,4 @@
+import Basics
 import DequeModule
 import EtcdMessages
 import GRPC
@@ -62,10 +63,7 @@ final class LeaseLengthFetcher: Sendable {
             guard connection.isConnected else { continue }
             let leases: [LeaseID] = nextRound()
             guard !leases.isEmpty else { continue }
-            let hasFailed: Bool = await withTaskGroup(of: Bool.self) { group in
-                for lease in leases { group.addTask { await self.read(lease) } }
-                return await group.reduce(false) { $0 || !$1 }
-            }
+            let hasFailed: Bool = await leases.concurrentMap { await self.read($0) }.contains(false)
             if hasFailed, (try? await Task.sleep(for: Self.pauseAfterFailure)) == nil { return }
         }
     }

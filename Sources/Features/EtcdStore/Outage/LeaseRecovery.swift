@@ -1,3 +1,4 @@
+import Basics
 import EtcdMessages
 import FoundationEssentials
 import GRPC
@@ -200,22 +201,17 @@ struct LeaseRecovery: Sendable {
         }
     }
 
-    /// Returns the results in any order. Omits the calls that the cluster rejects, and throws if it cannot serve one.
+    /// Omits the calls that the cluster rejects, and throws if it cannot serve one.
     func concurrently<Item: Sendable, Value: Sendable>(
         _ items: [Item], _ body: @escaping @Sendable (Item) async throws(GRPCStatus) -> Value
     ) async throws(GRPCStatus) -> [Value] {
-        let results = await withTaskGroup(of: Result<Value, GRPCStatus>.self) { group in
-            for item in items {
-                group.addTask {
-                    do throws(GRPCStatus) {
-                        let value: Value = try await body(item)
-                        return .success(value)
-                    } catch {
-                        return .failure(error)
-                    }
-                }
+        let results: [Result<Value, GRPCStatus>] = await items.concurrentMap { item in
+            do throws(GRPCStatus) {
+                let value: Value = try await body(item)
+                return .success(value)
+            } catch {
+                return .failure(error)
             }
-            return await group.reduce(into: []) { $0.append($1) }
         }
         var values: [Value] = []
         for result in results {
@@ -225,12 +221,6 @@ struct LeaseRecovery: Sendable {
             }
         }
         return values
-    }
-}
-
-extension Array {
-    func batches(of size: Int) -> [[Element]] {
-        stride(from: 0, to: count, by: size).map { Array(self[$0..<Swift.min($0 + size, count)]) }
     }
 }
 

@@ -1,3 +1,4 @@
+import Basics
 import EtcdMessages
 import FoundationEssentials
 import GRPC

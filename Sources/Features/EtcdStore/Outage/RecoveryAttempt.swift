@@ -1,3 +1,4 @@
+import Basics
 import EtcdMessages
 import GRPC
 import RegistryStore

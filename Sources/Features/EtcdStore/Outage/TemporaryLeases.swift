@@ -1,3 +1,4 @@
+import Basics
 import DequeModule
 import GRPC
 import RegistryStore

@@ -112,11 +112,11 @@ final class ClusterWriter: Sendable {
             case .leaseNotFound(let lease): distrusted.insert(lease)
             }
         }
-        throw .unavailable(reason: "concurrent writes keep changing the keys", retryAfterSeconds: 1)
+        throw .contended
     }
 
     private func check(_ intent: Intent) throws(RegistryError) {
-        let (namespace, key) = intent.target
+        let (namespace, key) = (intent.target.namespace, intent.target.key)
         guard keys.canStore(namespace) else {
             throw .invalid(
                 field: "namespace", value: String(namespace.tenant.prefix(64)),
@@ -440,18 +440,6 @@ extension Intent {
     fileprivate var comparesKeyRevision: Bool {
         guard case .put(_, _, .bytes?, _, let conditions) = self else { return false }
         return conditions.contains { if case .modRevision = $0 { true } else { false } }
-    }
-
-    /// The intent's namespace, and its key or the start of its range.
-    var target: (Namespace, [UInt8]) {
-        switch self {
-        case .put(let namespace, let key, _, _, _), .renew(let namespace, let key), .delete(let namespace, let key, _),
-            .reassert(let namespace, let key), .amend(let namespace, let key, _, _, _),
-            .expire(let namespace, let key, _):
-            return (namespace, key)
-        case .deleteRange(let namespace, let lower, _, _): return (namespace, lower)
-        case .require(let read): return (read.namespace, read.range.lower)
-        }
     }
 }
 

@@ -46,7 +46,7 @@ extension Registry {
         of intents: [Intent], _ plan: () throws(RegistryError) -> Plan
     ) throws(RegistryError) -> Plan? {
         func revisions() -> [Int64?] {
-            intents.map(\.target).map { $0 == .default ? instance(namedBy: $1)?.modRevision : nil }
+            intents.map(\.target).map { $0.namespace == .default ? instance(namedBy: $0.key)?.modRevision : nil }
         }
         let before = revisions()
         let result = Result(catching: plan)

@@ -1,7 +1,7 @@
 import JSON
 import RegistryStore
 
-/// The Eureka-specific fields of an instance, in Eureka's JSON form. They are stored in `InstanceAttributes.extra`.
+/// The Eureka-specific fields of an instance, in Eureka's JSON form. They are its `apiFields`.
 struct InstanceFields: Sendable {
     /// The field that names an object's class for Java clients.
     static let className = "@class"
@@ -34,7 +34,7 @@ struct InstanceFields: Sendable {
         /// The type of the last change, if it was not a registration.
         case actionType
 
-        /// Whether the Eureka API may also set the field on instances from other APIs.
+        /// Whether the field is a property that instances from other APIs can have too.
         var isReserved: Bool {
             switch self {
             case .overriddenStatus, .lastDirty, .actionType: true
@@ -43,22 +43,7 @@ struct InstanceFields: Sendable {
         }
     }
 
-    private static let reservedNames: [String] = Name.allCases.filter(\.isReserved).map(\.rawValue)
-
-    private(set) var pairs: [(String, JSONValue)] = []
-
-    init() {}
-
-    /// Reads the fields from `extra`. For an instance from another API, only `reservedNames` are read; the rest belongs
-    /// to that API.
-    init(of instance: InstanceAttributes) {
-        guard let extra = instance.extra, let value = try? JSONValue.parse(extra), case .object(let pairs) = value
-        else { return }
-        self.pairs = pairs
-        if !instance.isFromEurekaClient {
-            self.pairs.removeAll { !Self.reservedNames.contains($0.0) }
-        }
-    }
+    var pairs: [(String, JSONValue)] = []
 
     /// The value of a field. Setting nil removes it.
     subscript(name: Name) -> JSONValue? {
@@ -76,28 +61,15 @@ struct InstanceFields: Sendable {
 
     /// Returns a string field; empty if it is missing.
     func text(_ name: Name) -> String { self[name]?.stringValue ?? "" }
-
-    func number(_ name: Name) -> Int64? { self[name]?.int64Value }
-
-    /// Records a status or metadata change, and the client's `lastDirtyTimestamp` if it is newer.
-    mutating func recordChange(_ lastDirty: Int64?) {
-        self[.actionType] = .string("MODIFIED")
-        if let lastDirty, lastDirty > number(.lastDirty) ?? 0 { self[.lastDirty] = .number("\(lastDirty)") }
-    }
-
-    /// Returns the `extra` to store, preserving any fields that belong to another API.
-    func extra(of instance: InstanceAttributes) -> [UInt8]? {
-        var all = pairs
-        if instance.origin != EurekaInstance.origin, let extra = instance.extra,
-            case .object(let others)? = try? JSONValue.parse(extra)
-        {
-            all = others.filter { !Self.reservedNames.contains($0.0) } + pairs
-        }
-        return all.isEmpty ? nil : JSONValue.object(all).serialized()
-    }
 }
 
 extension InstanceAttributes {
+    /// Records a status or metadata change, and the client's `lastDirtyTimestamp` if it is newer.
+    mutating func recordChange(at time: Int64? = nil) {
+        lastAction = "MODIFIED"
+        if let time, time > lastDirty ?? 0 { lastDirty = time }
+    }
+
     /// Whether a Eureka client registered the instance, here or at a mirrored server.
     var isFromEurekaClient: Bool { origin == EurekaInstance.origin || origin.hasPrefix(Self.mirrorPrefix) }
 

@@ -109,15 +109,13 @@ final class VIPMonitor: RegistryObserver, Service, ServerPart {
         guard var registration = entry.registration, let instance = registration.instance,
             instance.origin == EurekaInstance.origin, entry.storedValue == nil
         else { return nil }
-        var fields = InstanceFields(of: instance)
+        var fields = InstanceFields(pairs: instance.apiFields)
         for name in [InstanceFields.Name.vipAddress, .secureVipAddress] where fields[name] != nil {
             let others = fields.text(name).split(separator: ",").filter { !addresses.contains($0.uppercased()) }
             fields[name] = others.isEmpty ? nil : .string(others.joined(separator: ","))
         }
-        fields.recordChange(nil)
-        registration.instance = instance.replacing(extra: fields.extra(of: instance))
-        return .amend(
-            namespace: entry.namespace, key: entry.key, value: .registration(registration),
-            modRevision: entry.modRevision)
+        registration.instance?.apiFields = fields.pairs
+        registration.instance?.recordChange()
+        return .amend(entry, to: .registration(registration))
     }
 }

@@ -14,8 +14,9 @@ struct RedisWriter: Sendable {
     let clock: RegistryClock
     let hasContent: @Sendable () -> Bool
 
-    /// The maximum number of attempts to write a key that other clients keep changing.
-    private static let maxAttempts = 8
+    /// The maximum number of attempts to write a key that other clients keep changing. A renewal that gives up has
+    /// overwritten their latest change.
+    private static let maxAttempts = 100
 
     /// - Parameter maxAge: How many milliseconds ago Redis must have been known to accept heartbeats.
     func connection(maxAge: Int64 = StoreOutage.minMilliseconds) async throws(RegistryError) -> RESPConnection {
@@ -65,16 +66,9 @@ struct RedisWriter: Sendable {
         counters.writes.count()
         do throws(RegistryError) {
             let connection = try await connection()
-            if intents.contains(where: \.needsCompareAndSet) { return try await compareAndSet(intents, connection) }
-            var batch = try translate(intents)
-            try batch.checkSingleCondition()
-            let keysToRead = batch.writes.filter(\.dependsOnVersion).map(\.key)
-            for key in keysToRead { try await read(key) }
-            if !keysToRead.isEmpty { batch = try translate(intents) }
-            // Apply the built-in store's validation, as far as the mirror allows.
-            _ = try registry.plan(intents)
-            try await mark(batch.writes.filter { $0.value == nil }, at: batch.now + 1, over: connection)
-            let receipt = try await write(batch.writes, over: connection)
+            let (batch, receipt): (WriteBatch, Receipt) =
+                intents.contains(where: \.needsCompareAndSet)
+                ? try await compareAndSet(intents, connection) : try await set(intents, connection)
             // The mark of a change that then fails would keep a recovery from restoring the unchanged instance.
             try await mark(batch.writes.filter { $0.value != nil }, at: batch.now, over: connection)
             if intents.contains(where: \.putsInstance) { contact.writes.setDenial(nil) }
@@ -88,6 +82,20 @@ struct RedisWriter: Sendable {
             }
             throw error
         }
+    }
+
+    private func set(_ intents: [Intent], _ connection: RESPConnection) async throws(RegistryError) -> (
+        WriteBatch, Receipt
+    ) {
+        var batch = try translate(intents)
+        try batch.checkSingleCondition()
+        let keysToRead = batch.writes.filter(\.dependsOnVersion).map(\.key)
+        for key in keysToRead { try await read(key) }
+        if !keysToRead.isEmpty { batch = try translate(intents) }
+        // Apply the built-in store's validation, as far as the mirror allows.
+        _ = try registry.plan(intents)
+        try await mark(batch.writes.filter { $0.value == nil }, at: batch.now + 1, over: connection)
+        return (batch, try await write(batch.writes, over: connection))
     }
 
     /// Ignores refusals, because a user without access to the marks gets no recovery either.
@@ -158,26 +166,30 @@ struct RedisWriter: Sendable {
     ///
     /// A heartbeat rewrites an instance without changing its revision, so an aborted attempt is repeated. After any
     /// other change, the next attempt fails its precondition.
-    private func compareAndSet(_ intents: [Intent], _ connection: RESPConnection) async throws(RegistryError) -> Receipt
-    {
+    private func compareAndSet(_ intents: [Intent], _ connection: RESPConnection) async throws(RegistryError) -> (
+        WriteBatch, Receipt
+    ) {
         for _ in 0..<Self.maxAttempts {
-            let keys = try translate(intents).writes.map(\.key)
+            var batch: WriteBatch = try translate(intents)
+            let keys = batch.writes.map(\.key)
             var plan: [PlannedWrite] = []
             let isCommitted = try await watcher.transact(watching: keys, beside: connection) {
                 () throws(RegistryError) in
                 let current = try await refresh(keys, over: connection)
                 plan = try registry.plan(intents)
-                let writes = try translate(intents, current: current).writes
-                return writes.map(\.key) == keys ? writes.map(\.command) : nil
+                batch = try translate(intents, current: current)
+                guard batch.writes.map(\.key) == keys else { return nil }
+                try await mark(batch.writes.filter { $0.value == nil }, at: batch.now + 1, over: connection)
+                return batch.writes.map(\.command)
             }
             if isCommitted {
                 // Serials order only the replies of one connection, so read the result through the main one.
                 _ = try await refresh(keys, over: connection)
-                return Receipt(revision: registry.revision, changes: plan.compactMap(change))
+                return (batch, Receipt(revision: registry.revision, changes: plan.compactMap(change)))
             }
             counters.abortedWrites.count()
         }
-        throw .unavailable(reason: "concurrent writes keep changing the keys", retryAfterSeconds: 1)
+        throw .contended
     }
 
     /// Reads keys from Redis into the mirror.
@@ -256,7 +268,7 @@ struct RedisWriter: Sendable {
             counters.restoredWrites.count()
             (wanted, remaining, expected) = (covered, before.remaining, renewed)
         }
-        throw .unavailable(reason: "concurrent writes keep changing the instance", retryAfterSeconds: 1)
+        throw .contended
     }
 
     /// Removes a key that Redis no longer has from the mirror, and returns the error to throw.
@@ -267,14 +279,20 @@ struct RedisWriter: Sendable {
 }
 
 extension Intent {
-    /// Whether the intent is written with `WATCH`. Clients' writes of instances and definitions are not, because they
-    /// must not wait for each other.
+    /// Whether the intent is written with `WATCH`. Registrations that depend at most on the key's existence are not,
+    /// so that they do not wait for each other.
     fileprivate var needsCompareAndSet: Bool {
-        switch self {
+        func compares(_ conditions: [Precondition]) -> Bool {
+            conditions.contains { RedisKey.holdsRecords(target.namespace) || $0 != .exists && $0 != .absent }
+        }
+        return switch self {
         case .amend, .expire, .renew: true
+        // A source rewrites all its instances to renew them, and repairs what it has overwritten.
+        case .put(_, _, .registration(let registration)?, _, _)
+        where registration.instance.flatMap({ SourceOrigin($0.origin) }) != nil: false
         case .put(let namespace, _, _, let lease, let conditions):
-            RedisKey.holdsRecords(namespace) && (lease == .keep || !conditions.isEmpty)
-        case .delete(let namespace, _, let conditions): RedisKey.holdsRecords(namespace) && !conditions.isEmpty
+            compares(conditions) || RedisKey.holdsRecords(namespace) && lease == .keep
+        case .delete(_, _, let conditions): compares(conditions)
         case .reassert, .deleteRange, .require: false
         }
     }

@@ -34,7 +34,7 @@ final class WatchConnection: Sendable {
     ) async throws(RegistryError) -> Bool {
         guard semaphore.waitingCount < Self.maxWaiting else {
             counters.droppedWrites.count()
-            throw .unavailable(reason: "too many health changes are waiting for Redis", retryAfterSeconds: 1)
+            throw .unavailable(reason: "too many conditional writes are waiting for Redis", retryAfterSeconds: 1)
         }
         let isCommitted = try await semaphore.takeUnlessCancelled { () throws(RegistryError) -> Bool in
             let connection = try await watch(keys, beside: main)

@@ -72,7 +72,7 @@ struct WriteBatch {
         case .put(let namespace, _, .registration(let registration)?, let lease, let conditions):
             let key = try Self.key(of: registration, in: namespace)
             let resolved = registry.resolvingHealth(of: registration, in: namespace)
-            var write = try put(resolved, at: key, lease)
+            var write = lease == .keep ? try amend(resolved, in: namespace, lease) : try put(resolved, at: key, lease)
             if let known = registry.entry(namespace: namespace, id: key.id), let old = registry.leaseInfo(of: known) {
                 write.needsMark = known.registration != resolved || write.expiry != old.lengthMilliseconds
             }
@@ -116,7 +116,7 @@ struct WriteBatch {
             expiry: life.isRunning ? life.milliseconds : nil)
     }
 
-    /// Returns the write of a health change, which is not a renewal unless it requests a new lease.
+    /// Returns the write of an edit or a health change, which is not a renewal unless it requests a new lease.
     private func amend(
         _ registration: Registration, in namespace: Namespace, _ lease: LeaseRequest
     ) throws(RegistryError) -> Write {

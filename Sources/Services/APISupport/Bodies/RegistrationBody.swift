@@ -24,7 +24,7 @@ package struct RegistrationBody: Sendable {
     let answerTTL: UInt32
     /// The health checks. `registration(id:)` omits them, because `HealthService` must admit them first.
     package let checks: [HealthCheck]
-    /// The name under which the client keeps the instance registered (see `InstanceHolders`).
+    /// The name under which the client keeps the instance registered (see `InstanceHolder`).
     package let holder: String?
     /// Whether the registration may replace an instance that has another service or endpoint.
     package let replaces: Bool
@@ -125,10 +125,10 @@ package struct RegistrationBody: Sendable {
             host = parsedHost
             port = parsedPort
         }
-        let attributes = InstanceAttributes(
+        var attributes = InstanceAttributes(
             service: service, id: id, tags: tags, status: status, endpointType: endpointType, endpoint: endpoint,
-            metadata: metadata
-        ).replacing(locality: locality)
+            metadata: metadata)
+        attributes.explicitLocality = locality
         var registration = Registration(host: host, port: port, text: text, ttl: answerTTL, instance: attributes)
         registration.srvPriority = priority.value
         registration.srvWeight = weight.value

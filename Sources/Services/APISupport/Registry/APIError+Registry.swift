@@ -61,6 +61,16 @@ extension APIError {
     }
 }
 
+extension Registry {
+    /// Runs an `update` for a request, and converts a failure of the store to an error with `message`.
+    @discardableResult
+    package func update(
+        through writer: any RegistryWriter, failing message: String, _ plan: () async throws(APIError) -> [Intent]
+    ) async throws(APIError) -> Receipt? {
+        try await update(through: writer, mappingErrors: { APIError($0, failing: message) }, plan)
+    }
+}
+
 extension RegistryWriter {
     /// Applies writes for a request, and converts a failure to an error with `message`.
     package func apply(_ intents: [Intent], failing message: String) async throws(APIError) {

@@ -8,7 +8,7 @@ package import RegistryStore
 package struct StoredAPI: Hashable, Sendable {
     /// An API's own copy of an instance's weight.
     package struct WeightField: Hashable, Sendable {
-        /// Its position in `InstanceAttributes.extra`.
+        /// Its position in `InstanceAttributes.apiFields`.
         package let path: [String]
         package let `default`: Int
     }
@@ -19,8 +19,7 @@ package struct StoredAPI: Hashable, Sendable {
         stateFields: [
             "Status", "Output", "Registrant", "IsNodeCritical", "Adopted", "Agent", "AgentDefinition", "File",
         ])
-    package static let eureka: StoredAPI = StoredAPI(
-        name: "Eureka", origin: "eureka", hasUppercaseNames: true, stateFields: ["lastDirtyTimestamp"])
+    package static let eureka: StoredAPI = StoredAPI(name: "Eureka", origin: "eureka", hasUppercaseNames: true)
     package static let all: [StoredAPI] = [consul, eureka]
     /// The prefix of the nodes among Consul's records.
     package static let consulNodePrefix: [UInt8] = Array("node/".utf8)
@@ -40,7 +39,7 @@ package struct StoredAPI: Hashable, Sendable {
     package var weightField: WeightField?
     /// Whether it computes the DNS TTL of an instance again with each request.
     package var derivesTTL: Bool = false
-    /// The fields of `extra`, and of the objects in its lists, that change without a client changing the instance.
+    /// Its own fields, and those of the objects in its lists, that change without a client changing the instance.
     package var stateFields: Set<String> = []
 
     package static func owner(ofOrigin origin: String?) -> StoredAPI? { all.first { $0.origin == origin } }
@@ -56,8 +55,6 @@ package struct StoredAPI: Hashable, Sendable {
 extension Entry {
     /// The instance's lease duration in the registry that it is mirrored from, or nil if that is unknown.
     package var mirroredLeaseSeconds: Int64? {
-        guard isFromSource, let extra = instance?.extra else { return nil }
-        // Other sources may store anything in `extra`.
-        return (try? JSONValue.parse(extra))?.member(StoredAPI.eurekaLeaseField)?.int64Value
+        isFromSource ? instance?.field(named: StoredAPI.eurekaLeaseField)?.int64Value : nil
     }
 }

@@ -26,9 +26,7 @@ extension ScopedAccess {
             return registration.host == .none && registration.text.isEmpty ? [] : value
         }
         guard old.storedExtra != nil else { return value }
-        registration.instance = InstanceAttributes(
-            service: old.service, id: old.id, tags: old.tags, status: old.status, endpointType: old.endpointType,
-            endpoint: old.endpoint, metadata: old.metadata, origin: old.origin)
+        registration.instance = old.withHealth(nil).replacing(status: old.status, extra: .some(nil))
         return SkyDNSMessage.encode(registration)
     }
 

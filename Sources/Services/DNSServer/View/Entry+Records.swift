@@ -34,6 +34,6 @@ extension Entry {
         guard let instance, let another else { return instance == nil && another == nil }
         return instance.hasSameNames(as: another) && instance.kubernetesNamespace == another.kubernetesNamespace
             && instance.kubernetesHostName == another.kubernetesHostName
-            && ZeroFields(in: instance.extra) == ZeroFields(in: another.extra) && instance.hasSameLocality(as: another)
+            && instance.zeroFields == another.zeroFields && instance.hasSameLocality(as: another)
     }
 }

@@ -25,14 +25,12 @@ extension HealthMonitor {
             guard let entry else { return nil }
             let status = service.membership.state(of: key.writer)
             guard status == .formerSelf || status.isGone && planner.isSuccessor(for: entry) else { return nil }
-            return .expire(namespace: key.namespace, key: entry.key, modRevision: entry.modRevision)
+            return .expire(entry)
         }
         let value = key.isRequest ? placement.inquiries.seal(key) : placement.requests.value(of: key)
         guard value != entry?.storedValue else { return nil }
         // Unlike a delete, an expiry is accepted while this node's clock is wrong.
-        guard let value else {
-            return entry.map { .expire(namespace: key.namespace, key: $0.key, modRevision: $0.modRevision) }
-        }
+        guard let value else { return entry.map(Intent.expire) }
         if key.isRequest { service.store?.expectWrites(to: placement.inquiries.replyKeys(of: key)) }
         return .put(namespace: key.namespace, key: key.entryKey.key, value: .bytes(value), lease: .permanent)
     }

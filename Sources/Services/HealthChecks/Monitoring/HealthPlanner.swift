@@ -137,10 +137,9 @@ struct HealthPlanner: Sendable {
         case (false, nil): record.absentSince = now
         case (false, let remaining?):
             guard remaining <= 0 else { return nil }
-            return .expire(namespace: entry.namespace, key: entry.key, modRevision: entry.modRevision)
+            return .expire(entry)
         }
-        return .amend(
-            namespace: entry.namespace, key: entry.key, value: .bytes(record.value), modRevision: entry.modRevision)
+        return .amend(entry, to: .bytes(record.value))
     }
 
     func isSuccessor(for entry: Entry) -> Bool {
@@ -211,9 +210,6 @@ extension Entry {
         guard let instance, storedValue == nil else { return nil }
         let isStored = self.health.map { $0 == health } ?? health.isEmpty
         if isStored, status == health.effectiveStatus(ownerStatus: instance.ownerStatus) { return nil }
-        return registration.map {
-            .amend(
-                namespace: namespace, key: key, value: .registration($0.withHealth(health)), modRevision: modRevision)
-        }
+        return registration.map { .amend(self, to: .registration($0.withHealth(health))) }
     }
 }

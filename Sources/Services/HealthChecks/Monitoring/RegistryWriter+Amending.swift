@@ -1,3 +1,4 @@
+import Basics
 import RegistryStore
 
 extension RegistryWriter {
@@ -14,21 +15,12 @@ extension RegistryWriter {
     /// Applies each intent as its own write, a few at a time, and returns their errors in order. After the store turns
     /// out to be unavailable, the remaining intents fail without being sent.
     func applySeparately(_ intents: [Intent], concurrency: Int = 16) async -> [RegistryError?] {
-        var errors = [RegistryError?](repeating: nil, count: intents.count)
+        var errors: [RegistryError?] = []
         var outage: RegistryError?
-        for start in stride(from: 0, to: intents.count, by: concurrency) {
-            let indices = intents.indices[start...].prefix(concurrency)
-            if let outage {
-                for index in indices { errors[index] = outage }
-                continue
-            }
-            await withTaskGroup(of: (Int, RegistryError?).self) { group in
-                for index in indices { group.addTask { (index, await failure(applying: [intents[index]])) } }
-                for await (index, error) in group {
-                    errors[index] = error
-                    if case .unavailable? = error { outage = error }
-                }
-            }
+        for batch in intents.batches(of: concurrency) {
+            errors +=
+                outage == nil ? await batch.concurrentMap { await failure(applying: [$0]) } : batch.map { _ in outage }
+            for case let error? in errors.suffix(batch.count) { if case .unavailable = error { outage = error } }
         }
         return errors
     }

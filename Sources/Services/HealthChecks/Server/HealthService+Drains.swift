@@ -88,6 +88,6 @@ extension HealthService {
         case .instance(let id): keys = registry.entry(namespace: namespace, id: id).map { [$0.key] } ?? []
         case .host(let host): keys = registry.instances(on: host, in: namespace).map(\.key)
         }
-        try await amend(keys, in: namespace) { entry, health in health.drain = registry.drain(for: entry) }
+        try await amend(keys, in: namespace) { [registry] entry, health in health.drain = registry.drain(for: entry) }
     }
 }

@@ -45,7 +45,7 @@ extension HealthService {
             try await writer.apply([.renew(namespace: records, key: key)])
             return try await renewLease(of: entry, id: instanceID)
         }
-        try await amend([entry.key], in: namespace) { entry, health in
+        try await amend([entry.key], in: namespace) { [self] entry, health in
             guard health.node == membership.localNode else { return }
             let results = CheckReport.results(
                 of: entry, in: registry, detectsExpiry: false, now: clock.unixMilliseconds())
