@@ -74,8 +74,13 @@ package final class UpdateQueues: Sendable {
     fileprivate let conflicts = Atomic<Int>(0)
     fileprivate let timeouts = Atomic<Int>(0)
 
+    /// The number of writers that have a turn or wait for one.
+    package var count: Int { queues.withLock { $0.values.reduce(0) { $0 + $1.length } } }
+
     package var metrics: [MetricFamily] {
         [
+            .gauge(
+                "regdns_registry_updates_queued", "Edits that are in progress or queued for an external store.", count),
             .counter(
                 "regdns_registry_update_conflicts_total", "Edits repeated because another write changed the entry.",
                 conflicts.load(ordering: .relaxed)),

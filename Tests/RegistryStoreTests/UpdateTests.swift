@@ -60,23 +60,35 @@ struct UpdateTests {
     @Test("With an external store, writers of one key take turns, and a queue that advances does not time out")
     func turns() async throws {
         let (mirror, remote) = (try registry(isMirror: true), try registry())
-        let writes = Mutex(0)
+        let writes = Atomic(0)
+        let plans = Atomic(0)
         let store = FakeExternalStore(
             remote,
             refusal: { _ in
-                writes.withLock { $0 += 1 }
+                writes.add(1, ordering: .relaxed)
                 clock.advance(milliseconds: 100)
                 return nil
             })
         try await withThrowingDiscardingTaskGroup { group in
             for _ in 0..<200 {
                 group.addTask {
-                    try await mirror.update(through: store) { () throws(RegistryError) in increment(in: remote) }
+                    try await mirror.update(through: store) { () async throws(RegistryError) in
+                        let intents = increment(in: remote)
+                        // All plan the same write first, and none plans again until the others are queued.
+                        let isRepeated = plans.add(1, ordering: .relaxed).newValue > 200
+                        while plans.load(ordering: .relaxed) < 200
+                            || isRepeated && mirror.updates.count + value(in: remote) < 200
+                        { await Task.yield() }
+                        return intents
+                    }
                 }
             }
         }
         #expect(remote.entry(namespace: .default, key: key)?.storedValue == [200])
-        // A writer can plan just before the last one in the queue leaves.
-        #expect(writes.withLock { $0 } <= 400)
+        #expect(writes.load(ordering: .relaxed) <= 202)
+    }
+
+    func value(in registry: Registry) -> Int {
+        Int(registry.entry(namespace: .default, key: key)?.storedValue?.first ?? 0)
     }
 }
