@@ -468,7 +468,10 @@ let testTargets: [Target] = [
     tests("KubernetesDNSTests", ["DNSServer", "DNSWire", "JSON", "Kubernetes", "RegistryStore"]),
     tests(
         "HistoryTests",
-        ["Basics", "DNSWire", "Files", "HTTPServer", "History", "JSON", "RegdnsTestKit", "RegistryStore", "Logging"]),
+        [
+            "Basics", "DNSWire", "Files", "HTTPServer", "History", "JSON", "RegdnsTestKit", "RegistryStore", "SQLite",
+            "Logging",
+        ]),
     tests("JSONTests", ["JSON", "RegdnsTestKit"]),
     tests("MemberlistTests", ["Basics", "DNSWire", "Memberlist", "RegdnsTestKit", "Simulation"]),
     tests(

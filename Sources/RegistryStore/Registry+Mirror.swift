@@ -93,6 +93,18 @@ extension Registry {
         }
     }
 
+    /// Returns the limit that `intents` would exceed, without changing anything.
+    package func limitExceeded(by intents: [Intent]) -> RegistryError? {
+        locked { state in
+            do throws(RegistryError) {
+                _ = try state.core.dryRun(intents, now: clock.now)
+            } catch {
+                if case .limitExceeded = error { return error }
+            }
+            return nil
+        }
+    }
+
     /// Announces writes that reach the external store without `plan`.
     package func expect(_ writes: [ExpectedWrite]) {
         guard !writes.isEmpty else { return }

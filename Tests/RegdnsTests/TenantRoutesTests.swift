@@ -58,6 +58,7 @@ struct TenantRoutesTests {
         "DELETE /api/v1/services/{name}": [RouteRequest(path: "/api/v1/services/web")],
         "GET /api/v1/down-services": [RouteRequest(path: "/api/v1/down-services")],
         "GET /api/v1/history": ["", "?service_name=web"].map { RouteRequest(path: "/api/v1/history" + $0) },
+        "POST /api/v1/history": [RouteRequest(path: "/api/v1/history", body: #"{"service_name":"web"}"#)],
         "POST /api/v1/history/{id}/undo": [RouteRequest(path: "/api/v1/history/ENTRY/undo")],
         "GET /api/v1/site/exports": [RouteRequest(path: "/api/v1/site/exports")],
         "GET /api/v1/events": [RouteRequest(path: "/api/v1/events")],

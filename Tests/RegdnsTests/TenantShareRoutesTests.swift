@@ -104,7 +104,7 @@ struct TenantShareRoutesTests {
         "PUT /v1/agent/service/deregister/{id...}", "PUT /v1/agent/check/deregister/{id...}",
         "PUT /v1/catalog/deregister", "PUT /v1/session/renew/{id...}", "PUT /v1/session/destroy/{id...}",
         "PUT /v1/coordinate/update", "* /v2", "* /version", "* /health", "POST /api/v1/restore", "POST /ui/undrain",
-        "POST /api/v1/history/{id}/undo", "POST /ui/undo",
+        "POST /api/v1/history", "POST /api/v1/history/{id}/undo", "POST /ui/undo",
     ]
 
     private struct Fixture: Sendable {

@@ -798,16 +798,55 @@ paths:
           description: One page
           content: {application/json: {schema: {$ref: '#/components/schemas/HistoryPage'}}}
         '501': {$ref: '#/components/responses/NoHistory'}
+    post:
+      operationId: BeginHistoryEntry
+      tags: [history]
+      summary: Make several requests one entry of the history
+      description: >-
+        Checks that an entry of the given size could be undone, and returns a ticket. For an hour, the changes of all
+        requests that send the ticket to this node in the X-Regdns-History-Ticket header form one entry. Another node,
+        or this one after a restart, makes separate entries. To find out whether that has happened, send the ticket
+        with a dry run of the undo, which then returns 409.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              description: What the requests will change
+              additionalProperties: false
+              properties:
+                changes: {type: integer, minimum: 0, maximum: 1099511627776, description: 'The number of instances, drains, policies and records'}
+                bytes: {type: integer, minimum: 0, maximum: 1125899906842624, description: 'Their size as JSON, before and after'}
+                service_name: {type: string, description: 'A service whose instances will be deleted'}
+              example: {changes: 20, bytes: 4000}
+      responses:
+        <<: *tenant
+        '200':
+          description: The entry, which the history lists from its first change
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [id, ticket]
+                properties:
+                  id: {type: string, description: 'Entry ID'}
+                  ticket: {type: string, description: 'The value for X-Regdns-History-Ticket'}
+        '409': {$ref: '#/components/responses/NotUndone'}
+        '501': {$ref: '#/components/responses/NoHistory'}
   /api/v1/history/{id}/undo:
     post:
       operationId: Undo
       tags: [history]
       summary: Revert an entry of the history
-      description: Needs the rights of all its writes. They are not atomic, so check each status. Repeating an undo is safe.
+      description: >-
+        Needs the rights of all its writes. Without skip_changed, nothing is written unless all of the entry can be
+        reverted. The writes are not atomic, so check each status. Repeating an undo is safe.
       parameters:
         - {name: id, in: path, required: true, description: 'Entry ID', schema: {type: string, pattern: '^[0-2]?[0-9a-fA-F]{1,15}$'}, example: 1a2d60942ab48e42}
         - {name: dry_run, in: query, description: 'Whether to only report what would happen, including conflicts', schema: {type: string, enum: ['true', 'false']}}
-        - {name: skip_changed, in: query, description: 'Whether to undo the rest if something has changed since', schema: {type: string, enum: ['true', 'false']}}
+        - {name: skip_changed, in: query, description: 'Whether to undo the rest if something has changed since or cannot be reverted', schema: {type: string, enum: ['true', 'false']}}
       responses:
         <<: *tenant
         '200':
@@ -1457,7 +1496,7 @@ components:
       properties:
         dry_run: {type: boolean, description: 'Whether this is only a preview'}
         changes: {type: array, items: {type: object}, description: 'Each has a kind, a name, an action (restore, revert, delete), a status (ok, unchanged, conflict, failed) and possibly a reason'}
-        warnings: {type: array, items: {type: string}, description: 'Set if the history may lack a part of the entry'}
+        warnings: {type: array, items: {type: string}, description: 'Set if the history may lack a part of the entry, or if the registry has no room for all of it'}
         history_id: {type: string, description: 'The entry of the undo itself, if it changed anything'}
     DownService:
       type: object

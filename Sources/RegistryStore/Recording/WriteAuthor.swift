@@ -9,12 +9,16 @@ package final class WriteAuthor: Sendable {
     package let api: String
     /// The client's IP address, or empty if it is unknown.
     package let client: String
+    /// The ticket of an entry that the request continues, which only the history can verify.
+    package let ticket: String?
+    private let command = Atomic<Bool>(false)
     private let texts: Mutex<(subject: String, note: String)>
     private let entry = Atomic<Int64>(0)
     private let exit = Atomic<UInt8>(0)
     private let finished = Atomic<Bool>(false)
 
-    package init(api: String, client: String?, subject: String? = nil) {
+    package init(api: String, client: String?, subject: String? = nil, ticket: String? = nil) {
+        self.ticket = ticket
         self.api = api
         self.client = client ?? ""
         texts = Mutex((subject ?? "", ""))
@@ -30,6 +34,12 @@ package final class WriteAuthor: Sendable {
     package var note: String {
         get { texts.withLock { $0.note } }
         set { texts.withLock { $0.note = newValue } }
+    }
+
+    /// Whether the request is part of an operator's command, whose entry the history retains like a delete's.
+    package var isCommand: Bool {
+        get { command.load(ordering: .relaxed) }
+        set { command.store(newValue, ordering: .relaxed) }
     }
 
     /// Other than 0 if the request deregisters an instance whose program has crashed.

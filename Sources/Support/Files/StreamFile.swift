@@ -4,7 +4,7 @@ import Glibc
 // SAFETY: `open`, `rename` and `unlink` only read their path strings, which outlive the call. `read` writes at most
 // `buffer.count` bytes into `buffer`, and `count` is set to the number written. `write` reads at most the remaining
 // bytes of an array that outlives the call. Descriptors are closed once, by `deinit`. The C string returned by
-// `realpath` is copied and then freed once.
+// `realpath` is copied and then freed once. `poll` gets one request, which outlives the call.
 
 /// A file or standard stream of any length that is read or written in chunks.
 @safe package final class StreamFile: Sendable {
@@ -79,6 +79,16 @@ import Glibc
             }
         }
         return try result.get()
+    }
+
+    /// Returns whether `read` has something to return within the time, as it does at end of file.
+    package func waitForInput(milliseconds: Int32) async -> Bool {
+        await withCheckedContinuation { continuation in
+            Self.queue.async {
+                var request = pollfd(fd: self.descriptor, events: Int16(POLLIN), revents: 0)
+                continuation.resume(returning: unsafe poll(&request, 1, milliseconds) != 0)
+            }
+        }
     }
 
     /// Reads one chunk from `descriptor`, blocking the calling thread.

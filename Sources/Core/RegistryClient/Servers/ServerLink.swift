@@ -10,6 +10,8 @@ package struct ServerLink: Sendable {
     package var deadline: Duration
     /// The namespace that every request selects with the `X-Regdns-Namespace` header. Nil sends no header.
     package var namespace: String?
+    /// The ticket of the history entry that every request continues.
+    package var historyTicket: String?
 
     private let token: BearerToken
     /// The `User-Agent` header.
@@ -133,6 +135,7 @@ package struct ServerLink: Sendable {
         var request = HTTPRequest(method, address.prefix + path, headers: ["User-Agent": name], body: body)
         if let token { request.credentials.add(name: "Authorization", value: "Bearer \(token)") }
         if let namespace { request.credentials.add(name: Self.namespaceHeader, value: namespace) }
+        if let historyTicket { request.credentials.add(name: "X-Regdns-History-Ticket", value: historyTicket) }
         if body != nil { request.headers.add(name: "Content-Type", value: type) }
         return request
     }

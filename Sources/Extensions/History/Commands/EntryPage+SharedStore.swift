@@ -4,12 +4,13 @@ extension EntryPage {
     /// How much the times differ at most at which two nodes of an external store record the same change.
     private static let maxDelayMilliseconds: Int64 = 60_000
 
-    /// A change on the merged page, and the servers whose record of it has been found.
+    /// A change on the merged page, or all those that a large entry does not list.
     private struct Original {
         let time: Int64
-        var servers: Set<Int>
-        /// Whether it stands for any number of changes that a large entry does not list.
-        var isUnlisted: Bool = false
+        let server: Int
+        var count: Int = 1
+        /// How many of them have been found on each other server.
+        var copies: [Int: Int] = [:]
     }
 
     /// Merges the pages of nodes that share an external store. All record each change, but only one knows its author.
@@ -25,21 +26,26 @@ extension EntryPage {
             let time: Int64 = entry.id.unixMilliseconds
             func claim(_ signature: [String]) -> Bool {
                 let candidates = (originals[signature] ?? []).enumerated().filter {
-                    !$1.servers.contains(server) && abs($1.time - time) <= Self.maxDelayMilliseconds
+                    $1.server != server && $1.copies[server, default: 0] < $1.count
+                        && abs($1.time - time) <= Self.maxDelayMilliseconds
                 }
                 guard let nearest = candidates.min(by: { abs($0.1.time - time) < abs($1.1.time - time) }) else {
                     return false
                 }
-                if !nearest.element.isUnlisted { originals[signature]?[nearest.offset].servers.insert(server) }
+                originals[signature]?[nearest.offset].copies[server, default: 0] += 1
                 return true
             }
             let signatures: [[String]] = entry.changes.map(Self.signature)
-            let new: [[String]] = signatures.filter { entry.hasAuthor || !claim($0) && !claim(Array($0.prefix(2))) }
+            let new: [[String]] = signatures.filter {
+                entry.hasAuthor || !claim($0) && !claim(Array($0.prefix(2))) && !(entry.rank == 2 && claim([]))
+            }
             if new.isEmpty { copies.insert(entry.id) }
-            for signature in new { originals[signature, default: []].append(Original(time: time, servers: [server])) }
+            for signature in new { originals[signature, default: []].append(Original(time: time, server: server)) }
             if entry.changeCount > HistoryEntry.maxChanges, let last = new.last {
-                originals[Array(last.prefix(2)), default: []].append(
-                    Original(time: time, servers: [server], isUnlisted: true))
+                // A command with a note, such as an import, can change any service.
+                let shared: [String] = entry.hasAuthor && !entry.json.text("note").isEmpty ? [] : Array(last.prefix(2))
+                originals[shared, default: []].append(
+                    Original(time: time, server: server, count: entry.changeCount - signatures.count))
             }
         }
         self.init()

@@ -14,7 +14,7 @@ package struct HistoryRecord: Sendable {
     /// The groups among which a tenant's space is divided. The raw values are stored.
     enum Lane: Int64, Sendable {
         case health, automatic, writes
-        /// Deliberate deletes, and all changes of drains and policies.
+        /// Deliberate deletes, the writes of commands, and all changes of drains and policies.
         case deletes
     }
 

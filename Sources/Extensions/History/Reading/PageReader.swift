@@ -16,6 +16,7 @@ struct PageReader {
     private var floor: HistoryID
     private var hasMore: Bool = false
     private var lastChunk: (id: Int64, records: [RecordBytes])?
+    private var losses: [Namespace: HistoryFile.Losses] = [:]
 
     init(_ file: HistoryFile, _ query: HistoryQuery, limits: HistoryLimits, clock: RegistryClock) {
         self.file = file
@@ -107,10 +108,12 @@ struct PageReader {
         var listed: [HistoryRecord] = []
         var (count, bytes, isUndoable): (Int, Int, Bool) = (0, 0, false)
         var totalBytes: Int = 0
+        var lanes: Set<Int64> = []
         for chunk in try file.chunks(with: id, in: tenant) {
             if lastChunk?.id != chunk.id { lastChunk = (chunk.id, try file.records(of: chunk.id)) }
             for encoded in lastChunk?.records ?? [] where encoded.id == id {
                 count += 1
+                lanes.insert(chunk.lane)
                 totalBytes += encoded.byteCount
                 if !isUndoable, count <= HistoryEntry.maxChanges { isUndoable = encoded.record?.isUndoable == true }
                 guard listed.count < HistoryEntry.maxChanges, bytes < limits.pageBytes, matches(encoded),
@@ -120,7 +123,8 @@ struct PageReader {
                 bytes += encoded.byteCount
             }
         }
-        if totalBytes > limits.undoBytes { isUndoable = false }
+        if losses[tenant] == nil { losses[tenant] = try file.losses(in: tenant) }
+        if totalBytes > limits.undoBytes || losses[tenant]?.mayInclude(id, lanes: lanes) == true { isUndoable = false }
         return HistoryEntry(listed, count: count, isUndoable: isUndoable, in: tenant, node: node)
     }
 }

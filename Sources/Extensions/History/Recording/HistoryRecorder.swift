@@ -10,6 +10,11 @@ final class HistoryRecorder: ChangeRecorder {
         var deletes: RemoteDeletes
         /// The latest requests that changed the drain of a host.
         var hostDrains: [(key: EntryKey, author: WriteAuthor)] = []
+
+        mutating func nextID(at now: Int64) -> HistoryID {
+            lastID = lastID.next(at: now, using: &random)
+            return lastID
+        }
     }
 
     private struct Writer {
@@ -21,6 +26,7 @@ final class HistoryRecorder: ChangeRecorder {
 
     private static let maxHostDrains: Int = 64
 
+    let tickets = EntryTickets()
     /// Nil if the history is off.
     private let store: HistoryStore?
     private let log: AuditLog
@@ -56,6 +62,7 @@ final class HistoryRecorder: ChangeRecorder {
             if kind.recordsOnlyDeletes, change.current != nil || writer.author == nil { continue }
             followHostDrains(change, of: kind, &writer)
             let continuesEntry: Bool = writer.author?.entryNumber ?? 0 != 0
+            if !continuesEntry, let author = writer.author { redeemTicket(of: author, in: change.namespace) }
             let id: HistoryID = id(of: change, by: writer, revision: batch.revision, after: last)
             var terms: (previous: LeaseTerms?, current: LeaseTerms?) = leases(change)
             // A mirror learns the duration of a new lease only after the change.
@@ -68,6 +75,18 @@ final class HistoryRecorder: ChangeRecorder {
             store?.add(pending, continuesEntry: continuesEntry)
             last = pending
         }
+    }
+
+    /// Reserves the ID of an entry that several requests will make.
+    func begin(in tenant: Namespace) -> (id: HistoryID, ticket: String) {
+        let id: HistoryID = state.withLock { $0.nextID(at: clock.unixMilliseconds()) }
+        return (id, tickets.ticket(for: id, in: tenant))
+    }
+
+    private func redeemTicket(of author: WriteAuthor, in namespace: Namespace) {
+        guard let id = author.ticket.flatMap({ tickets.entry(of: $0, in: namespace, now: clock.unixMilliseconds()) })
+        else { return }
+        (author.entryNumber, author.isCommand) = (id.number, true)
     }
 
     /// The health monitor may apply a host's drain to an instance before the request does. That is still its doing.
@@ -119,9 +138,9 @@ final class HistoryRecorder: ChangeRecorder {
             if let deleted, let id = state.deletes.join(deleteOf: deleted, change.version, revision: revision) {
                 return id
             }
-            state.lastID = state.lastID.next(at: clock.unixMilliseconds(), using: &state.random)
-            if let deleted { state.deletes.start(state.lastID, deleteOf: deleted, change.version, revision: revision) }
-            return state.lastID
+            let id: HistoryID = state.nextID(at: clock.unixMilliseconds())
+            if let deleted { state.deletes.start(id, deleteOf: deleted, change.version, revision: revision) }
+            return id
         }
         author?.entryNumber = id.number
         return id

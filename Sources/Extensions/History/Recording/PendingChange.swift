@@ -14,6 +14,9 @@ struct PendingChange: Sendable {
     /// Whether this node wrote the previous entry.
     let replacesOwn: Bool
 
+    /// Whether the change is more important than routine writes, when the queue or the file is full.
+    var isDeliberate: Bool { isAudited || author?.isCommand == true }
+
     /// A peer that returns may never see that this node declared it failed, so the recovery counts as this node's too.
     func countsAsOwn(_ record: HistoryRecord) -> Bool {
         func hasFailedNode(_ state: RecordedState?) -> Bool {

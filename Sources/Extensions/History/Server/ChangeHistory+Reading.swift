@@ -140,7 +140,7 @@ extension ChangeHistory {
             .serviceUnavailable, Self.failure, detail: "the change has not reached this node yet", retryAfterSeconds: 1)
     }
 
-    private func requireStore() throws(APIError) -> HistoryStore {
+    func requireStore() throws(APIError) -> HistoryStore {
         if let store { return store }
         throw APIError(.notImplemented, "The history is off", detail: "this server runs with --history-size off")
     }

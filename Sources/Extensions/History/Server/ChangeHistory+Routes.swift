@@ -15,5 +15,7 @@ extension ChangeHistory {
             return .json(.ok, .object(try await page(query).fields + [("authors", scope)]))
         }
         routes.add(.get, "/api/v1/history", list.cancelOnDisconnect.alsoForScopedTokens)
+        let start = Operation("BeginHistoryEntry", access: .tenant, handle: begin)
+        routes.add(.post, "/api/v1/history", start.alsoForScopedTokens)
     }
 }

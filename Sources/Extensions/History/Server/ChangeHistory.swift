@@ -15,7 +15,7 @@ package final class ChangeHistory: Service, ServerPart {
     /// Limits the requests to each peer, which share its streams with replication.
     let peerQueries = AsyncSemaphore(4)
     let clock: RegistryClock
-    private let recorder: HistoryRecorder
+    let recorder: HistoryRecorder
     let log: AuditLog
 
     /// Starts recording.

@@ -6,6 +6,8 @@ struct HistoryChunk: Sendable {
         let tenant: Namespace
         let lane: HistoryRecord.Lane
         let isOwn: Bool
+        /// The second of the IDs. The records of a long command would otherwise keep interrupting newer chunks.
+        let period: Int64
     }
 
     /// A chunk is closed once it has this size.
@@ -31,9 +33,12 @@ struct HistoryChunk: Sendable {
         for pending in changes {
             guard let record = pending.record else { continue }
             let namespace: Namespace = pending.change.namespace
+            // One lane holds all that an undo of a command reverts, so that a partial eviction is noticed.
+            let lane: HistoryRecord.Lane =
+                record.lane == .writes && pending.author?.isCommand == true ? .deletes : record.lane
             let group = Group(
-                tenant: record.state.kind == .instance ? namespace : namespace.with(.registrations), lane: record.lane,
-                isOwn: pending.countsAsOwn(record))
+                tenant: record.state.kind == .instance ? namespace : namespace.with(.registrations), lane: lane,
+                isOwn: pending.countsAsOwn(record), period: record.id.number / maxSpan)
             if let full = open[group, default: HistoryChunk(group: group)].add(record) { try write(full) }
             count += 1
         }
@@ -43,8 +48,7 @@ struct HistoryChunk: Sendable {
 
     /// Adds a record. If it does not fit, this becomes a new chunk, and the former one is returned.
     private mutating func add(_ record: HistoryRecord) -> HistoryChunk? {
-        let span: Int64 = max(last, record.id).number - min(first, record.id).number
-        let isFull: Bool = records.bytes.count >= Self.fullBytes || span > Self.maxSpan
+        let isFull: Bool = records.bytes.count >= Self.fullBytes
         let full: HistoryChunk? = isFull ? exchange(&self, with: HistoryChunk(group: group)) : nil
         let name: Int64 = RecordBytes.nameHash(record.state.indexedName)
         first = min(first, record.id)

@@ -23,6 +23,19 @@ extension HistoryFile {
         return min(maxBytes, max(try bytes(of: "page_count"), free / 4, Self.minBytes))
     }
 
+    /// Returns the size of the largest entry of a command that `shrink` would leave whole.
+    func room(for tenant: Namespace) throws(SQLiteError) -> Int {
+        var tenants: [Namespace: [Int64: Int]] = try usage()
+        var lanes: [Int64: Int] = tenants.removeValue(forKey: tenant) ?? [:]
+        lanes[HistoryRecord.Lane.deletes.rawValue] = nil
+        // The rest is for the tables themselves, partly filled pages, and the room that `shrink` leaves.
+        let limit: Int = max(0, try currentLimit() - 16 * Self.pageBytes) / 6 * 5
+        let share: Int = FairShares.divide(limit, among: [limit] + tenants.values.map { $0.values.reduce(0, +) })[0]
+        // Dividing among four copies of the lane gives it its four shares.
+        let demands: [Int] = Array(repeating: share, count: Self.deleteShares) + lanes.values
+        return FairShares.divide(share, among: demands).prefix(Self.deleteShares).reduce(0, +)
+    }
+
     /// Returns the first of the chunks whose records are all older than `id`.
     func chunks(before id: HistoryID) throws(SQLiteError) -> [Int64] {
         try numbers("SELECT id FROM chunks WHERE own IN (0, 1) AND last < ? LIMIT 1000", [.number(id.number)])

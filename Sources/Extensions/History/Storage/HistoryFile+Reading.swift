@@ -29,20 +29,39 @@ extension HistoryFile {
     func entry(_ id: HistoryID, in tenant: Namespace, maxBytes: Int) throws(SQLiteError) -> StoredEntry {
         var entry = StoredEntry()
         var bytes: Int = 0
-        let trimmed: [Int64] = try numbers(
-            "SELECT lane FROM usage WHERE tenant = ? AND evicted >= ?", [.text(tenant.text), .number(id.number)])
+        var lanes: Set<Int64> = []
         for chunk in try chunks(with: id, in: tenant) {
             for encoded in try records(of: chunk.id) where encoded.id == id {
                 bytes += encoded.byteCount
                 guard bytes <= maxBytes else { return StoredEntry(condition: .tooLarge) }
-                if trimmed.contains(chunk.lane) { entry.condition = .mayBeIncomplete }
+                lanes.insert(chunk.lane)
                 entry.encoded.append(encoded)
             }
         }
-        if try gaps(in: nil).contains(where: { $0.since <= id.unixMilliseconds && id.unixMilliseconds <= $0.until }) {
-            entry.condition = .mayBeIncomplete
-        }
+        if try losses(in: tenant).mayInclude(id, lanes: lanes) { entry.condition = .mayBeIncomplete }
         return entry
+    }
+
+    /// The changes of a tenant that were evicted or never written.
+    struct Losses {
+        /// The greatest ID that each lane has evicted.
+        fileprivate var evicted: [Int64: Int64] = [:]
+        fileprivate var gaps: [HistoryGap]
+
+        /// - Parameter lanes: The lanes that have records of the entry. An undo needs no check results.
+        func mayInclude(_ id: HistoryID, lanes: Set<Int64>) -> Bool {
+            lanes.contains { $0 != HistoryRecord.Lane.health.rawValue && evicted[$0, default: 0] >= id.number }
+                || gaps.contains { $0.since <= id.unixMilliseconds && id.unixMilliseconds <= $0.until }
+        }
+    }
+
+    func losses(in tenant: Namespace) throws(SQLiteError) -> Losses {
+        var losses = Losses(gaps: try gaps(in: nil))
+        try run("SELECT lane, evicted FROM usage WHERE tenant = ?", [.text(tenant.text)]) { row in
+            losses.evicted[row.integer(0)] = row.integer(1)
+            return true
+        }
+        return losses
     }
 
     /// Returns the node's gaps, and the time up to which it has evicted changes of a tenant.

@@ -97,7 +97,7 @@ final class HistoryStore: Sendable {
     ///   can be undone, because its instances were all in memory anyway.
     func add(_ change: PendingChange, continuesEntry: Bool) {
         queue.withLock { queue in
-            let isUrgent: Bool = change.isAudited
+            let isUrgent: Bool = change.isDeliberate
             let hasRoom: Bool = queue.counters.queuedBytes < (isUrgent ? limits.queueBytes : limits.queueBytes / 4 * 3)
             let isContinued: Bool = continuesEntry && isUrgent && queue.lastDropped != change.id
             guard hasRoom || isContinued && queue.changes.count < limits.undoBytes / Self.minRecordBytes else {
@@ -112,7 +112,7 @@ final class HistoryStore: Sendable {
             // A failed flush has scheduled the next attempt.
             guard queue.failure == nil || queue.flushDelay == nil else { return }
             let isFilling: Bool = queue.counters.queuedBytes > limits.queueBytes / 8
-            schedule(after: isFilling ? 0 : isUrgent ? Self.urgentDelay : Self.flushDelay, &queue)
+            schedule(after: isFilling ? 0 : change.isAudited ? Self.urgentDelay : Self.flushDelay, &queue)
         }
     }
 

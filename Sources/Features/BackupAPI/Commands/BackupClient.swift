@@ -9,7 +9,7 @@ import Settings
 /// Calls the routes of `BackupAPI` on one server.
 struct BackupClient: Sendable {
     let server: PinnedServer
-    private var api: APIClient { server.api }
+    var api: APIClient { server.api }
 
     /// Connects to the first server that responds.
     init(_ api: APIClient, connections: Int = 1) async throws {
@@ -22,10 +22,11 @@ struct BackupClient: Sendable {
 
     /// Streams the entries of one namespace.
     ///
-    /// - Parameter opened: Called before the first entry, with whether the server may lack data.
+    /// - Parameter opened: Called before the first entry, with the response's headers.
     /// - Returns: False if the server has no export route. The entries are then limited to what its other APIs show.
     func export(
-        includesSources: Bool, incomplete: IncompleteData = .ofNewCluster, opened: (Bool) throws -> Void = { _ in },
+        includesSources: Bool, incomplete: IncompleteData = .ofNewCluster,
+        opened: (HTTPHeaders) throws -> Void = { _ in },
         _ handle: (SavedEntry) async throws -> Void
     ) async throws -> Bool {
         var isComplete = false
@@ -62,13 +63,13 @@ struct BackupClient: Sendable {
     ///   - receive: gets each line, and whether it is an entry.
     @discardableResult
     func download(
-        namespace: String?, incomplete: IncompleteData = .ofNewCluster,
+        namespace: String?, incomplete: IncompleteData = .ofNewCluster, opened: (HTTPHeaders) -> Void = { _ in },
         _ receive: (_ line: [UInt8], _ isEntry: Bool) throws -> Void
     ) async throws -> BackupDecoder.Summary {
         var decoder = BackupDecoder()
         let path = BackupAPI.backupPath + (namespace.map { "?ns=" + PercentEncoding.part($0) } ?? "")
         do {
-            let isSupported = try await lines(path, incomplete: incomplete) { line in
+            let isSupported = try await lines(path, incomplete: incomplete, opened: opened) { line in
                 let isEntry = try decoder.decode(line) != nil
                 try receive(line, isEntry)
             }
@@ -83,8 +84,10 @@ struct BackupClient: Sendable {
     /// Returns one result for each operation.
     func send(
         _ operations: [RestoreOperation], to namespace: String, service: String? = nil, skipsSharedKeys: Bool = false,
-        isDryRun: Bool
+        isDryRun: Bool, ticket: String?
     ) async throws(UserError) -> [RestoreResult] {
+        var server: PinnedServer = server
+        server.link.historyTicket = ticket
         let path =
             BackupAPI.restorePath + "?ns=\(PercentEncoding.part(namespace))&dry_run=\(isDryRun)"
             + (service.map { "&service=" + PercentEncoding.part($0) } ?? "")
@@ -110,10 +113,10 @@ struct BackupClient: Sendable {
 
     /// Streams a backup or an export, which consist of newline-terminated lines.
     ///
-    /// - Parameter opened: Called before the first line, with whether the server may lack data.
+    /// - Parameter opened: Called before the first line, with the response's headers.
     /// - Returns: false if the server does not have the route.
     private func lines(
-        _ path: String, incomplete: IncompleteData, opened: (Bool) throws -> Void = { _ in },
+        _ path: String, incomplete: IncompleteData, opened: (HTTPHeaders) throws -> Void = { _ in },
         _ handle: ([UInt8]) async throws -> Void
     ) async throws -> Bool {
         var (head, body) = try await server.open(path, headers: incomplete.requestHeaders)
@@ -134,7 +137,7 @@ struct BackupClient: Sendable {
                 throw error.with(remedy: IncompleteData.remedy)
             }
         }
-        try opened(IncompleteData.isMarked(head.headers))
+        try opened(head.headers)
         if head.status == .notFound { return false }
         var line: [UInt8] = []
         while let chunk = try await server.next(&body) {

@@ -8,7 +8,7 @@ import Settings
 
 /// Sends one entry of an export file to a server.
 struct EntryUpload: Sendable {
-    let server: PinnedServer
+    var server: PinnedServer
     /// False for a server without the import route.
     let isLossless: Bool
 

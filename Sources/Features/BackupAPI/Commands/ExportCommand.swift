@@ -37,7 +37,8 @@ struct ExportCommand: AsyncParsableCommand {
         var count = 0
         let isLossless = try await LineWriter.write(to: target) { writer in
             try await server.export(includesSources: sources, incomplete: allowIncomplete ? .allowed : .refused) {
-                isIncomplete in
+                headers in
+                let isIncomplete: Bool = IncompleteData.isMarked(headers)
                 if isIncomplete { IncompleteData.warn() }
                 try writer.write(ExportFormat.header(isIncomplete: isIncomplete))
             } _: { entry in

@@ -3,6 +3,7 @@ import Basics
 import CommandSupport
 import Files
 import JSON
+import RegistryClient
 import RegistryStore
 import ServerRuntime
 import Settings
@@ -15,7 +16,8 @@ struct ImportCommand: AsyncParsableCommand {
         discussion: CommandHelp.discussion(
             """
             Existing entries are replaced where they differ, and nothing is deleted. To resume an interrupted \
-            import, run it again. Refused lines are listed at the end, and the exit status is then 1.
+            import, run it again. Refused lines are listed at the end, and the exit status is then 1. One \
+            'regdns undo' reverts the import, and the command says beforehand what that will not cover.
 
             Imported entries with a lease expire unless their services renew them. Use --lease never to make them \
             permanent. With the operator token, --namespace selects the namespace.
@@ -35,14 +37,17 @@ struct ImportCommand: AsyncParsableCommand {
             valueName: "DURATION"))
     var lease: String?
 
+    @Flag(help: "With an etcd store, skip the keys outside --path-prefix, which other applications may own.")
+    var skipSharedKeys: Bool = false
+
+    @Flag(help: "Do not prompt before changing shared etcd keys.") var yes: Bool = false
+
     @OptionGroup(title: "Server") var client: ClientOptions
 
     private var path: String { file ?? "-" }
-    private var canReadTwice: Bool { path != "-" && FileStatus(path)?.kind == .file }
 
     func run() async throws {
         let lease = try leaseOverride()
-        let format = client.format
         let api = try client.api()
         var lines = try LineReader(path: path)
         try await readHeader(&lines)
@@ -51,22 +56,56 @@ struct ImportCommand: AsyncParsableCommand {
         defer { progress.clear() }
         let server = try await BackupClient(api, connections: RegistryImport.maxConcurrentRequests)
         var existing: [Int: Int] = [:]
-        let isLossless = try await server.export(includesSources: true) { entry in
+        var keySpace: KeySpace?
+        let isLossless = try await server.export(includesSources: true, opened: { keySpace = KeySpace($0) }) { entry in
             existing[entry.id.hashValue] = entry.contentHash
             progress.show("reading the server: \(existing.count) entries")
         }
-        let isDryRun = isDryRun
-        let upload = EntryUpload(server: server.server, isLossless: isLossless)
-        var importer = RegistryImport(upload: upload, existing: existing, lease: lease, isDryRun: isDryRun) {
-            outcome, entry in
-            guard format == .table, outcome != .unchanged else { return }
-            progress.clear()
-            StandardStreams.print(PlainText.oneLine("\(outcome.rawValue) \(entry.name)"))
+        guard keySpace != nil || !skipSharedKeys else {
+            throw UserError(
+                .refused, what: "--skip-shared-keys",
+                why: "the server runs an earlier release, which cannot import without those keys",
+                remedy: "use an upgraded node")
         }
-        let size = path == "-" ? 0 : FileStatus(path)?.size ?? 0
+        var importer = RegistryImport(
+            upload: EntryUpload(server: server.server, isLossless: isLossless), keySpace: keySpace,
+            skipsSharedKeys: skipSharedKeys, existing: existing, lease: lease, isDryRun: isDryRun)
+        let preview = try await ImportPreview(of: importer, reading: &lines)
+        progress.clear()
+        let change: UndoableChange? = try await prepare(preview, isKnown: keySpace != nil, api)
+        importer.upload.server.link.historyTicket = change?.ticket
+        let write: (APIClient) async throws -> Void = { _ in try await run(&importer, &lines, after: preview, progress)
+        }
+        if let change, !isDryRun { try await change.run(write) } else { try await write(api) }
+    }
+
+    /// Warns about what cannot be reverted. Returns nil if there is nothing that an undo could revert.
+    private func prepare(_ preview: ImportPreview, isKnown: Bool, _ api: APIClient) async throws -> UndoableChange? {
+        try Confirmation(command: "import", path: path)
+            .warn(aboutSharedKeys: preview.sharedKeyCount, prompts: !yes && !isDryRun) {
+                for name in preview.sharedKeys { StandardStreams.printError(PlainText.oneLine(name)) }
+            }
+        preview.coverage.warn(about: "import")
+        guard preview.coverage.size.changes > 0 || !preview.isComplete || !isKnown else { return nil }
+        let change = try await UndoableChange(
+            "import", preview.coverage.size, with: api, arguments: client.repeatedArguments)
+        if change.ticket != nil, !preview.isComplete {
+            let notice = UserError(
+                what: "import", why: "may not be undoable: the rest of its input is not known yet",
+                remedy: "import from a file to know beforehand")
+            StandardStreams.printError(notice.description)
+        }
+        return change
+    }
+
+    private func run(
+        _ importer: inout RegistryImport, _ lines: inout LineReader, after preview: ImportPreview,
+        _ progress: ProgressLine
+    ) async throws {
+        let size = lines.regularPath.flatMap { FileStatus($0) }?.size ?? 0
         var failure: (any Error)?
         do {
-            if canReadTwice, isLossless, !isDryRun {
+            if let path = lines.regularPath, importer.upload.isLossless, !isDryRun {
                 var firstPass = try LineReader(path: path)
                 try await importer.sendLateDrains(&firstPass)
             }
@@ -75,12 +114,18 @@ struct ImportCommand: AsyncParsableCommand {
                 count += 1
                 let percentage = size > 0 ? ", \(min(100, bytesRead * 100 / size))%" : ""
                 progress.show(always: count == 1, "importing: line \(count)\(percentage)")
+            } onEntry: { outcome, entry in
+                guard client.format == .table, outcome != .unchanged else { return }
+                progress.clear()
+                StandardStreams.print(PlainText.oneLine("\(outcome.rawValue) \(entry.name)"))
             }
         } catch {
             failure = error
         }
         progress.clear()
-        report(importer.summary, of: lines.name, format)
+        report(importer.summary, of: lines, client.format)
+        try Confirmation(command: "import", path: path)
+            .warn(aboutSharedKeys: importer.summary.sharedKeys - preview.sharedKeyCount, prompts: false)
         if let failure { throw failure }
         if !importer.summary.rejections.isEmpty { throw ExitStatus.refused }
     }
@@ -124,7 +169,8 @@ struct ImportCommand: AsyncParsableCommand {
 
     // MARK: Reporting
 
-    private func report(_ summary: RegistryImport.Summary, of inputName: String, _ format: OutputFormat) {
+    private func report(_ summary: RegistryImport.Summary, of lines: LineReader, _ format: OutputFormat) {
+        let inputName: String = lines.name
         func count(_ outcome: RegistryImport.Outcome) -> Int { summary.counts[outcome] ?? 0 }
         switch format {
         case .table:
@@ -132,7 +178,8 @@ struct ImportCommand: AsyncParsableCommand {
             let what = counts.isEmpty ? "no entries" : counts.joined(separator: ", ")
             StandardStreams.print(isDryRun ? "dry run: \(what)" : what)
         case .json:
-            let counts = RegistryImport.Outcome.allCases.map { ($0.rawValue, JSONValue.integer(count($0))) }
+            let outcomes = RegistryImport.Outcome.allCases.filter { $0 != .skipped || skipSharedKeys }
+            let counts = outcomes.map { ($0.rawValue, JSONValue.integer(count($0))) }
             let rejections = summary.rejections.map { rejection in
                 JSONValue.object(
                     [("line", .integer(rejection.line))] + (rejection.name.map { [("name", .string($0))] } ?? [])
@@ -151,7 +198,7 @@ struct ImportCommand: AsyncParsableCommand {
         }
         let more = count(.refused) - summary.rejections.count
         if more > 0 { StandardStreams.printError("regdns: \(inputName): \(more) more lines were refused") }
-        if summary.lateDrains > 0, !canReadTwice {
+        if summary.lateDrains > 0, lines.regularPath == nil {
             StandardStreams.printError(
                 "regdns: \(inputName): drains that follow their instances: \(summary.lateDrains); those resolve until "
                     + "their drain is imported, unless you import from a file")

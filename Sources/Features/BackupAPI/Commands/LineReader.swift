@@ -15,10 +15,15 @@ struct LineReader {
 
     /// The line length limit, which is larger than any valid entry.
     static let maxLineBytes = 16 << 20
+    private static let pauseMilliseconds: Int32 = 2_000
 
     /// The name of the input in messages.
     let name: String
+    /// The path of a regular file, which can be read twice.
+    let regularPath: String?
     private let file: StreamFile
+    /// The lines that `preview` has read ahead.
+    private var pending: ArraySlice<Line> = []
     private var chunk: [UInt8] = []
     private var offset = 0
     private var number = 0
@@ -30,6 +35,7 @@ struct LineReader {
     /// - Parameter path: `-` for standard input.
     init(path: String) throws(UserError) {
         name = path == "-" ? "standard input" : path
+        regularPath = path != "-" && FileStatus(path)?.kind == .file ? path : nil
         do throws(StreamFile.Failure) {
             file = path == "-" ? .standardInput : try StreamFile.reading(path)
         } catch {
@@ -39,6 +45,7 @@ struct LineReader {
 
     /// Returns the next line that is not blank, or nil at end of input. The last line does not need a newline.
     mutating func next() async throws(UserError) -> Line? {
+        if let line = pending.popFirst() { return line }
         var line: Line?
         do throws(StreamFile.Failure) {
             repeat { line = try await readLine() } while line?.isBlank == true
@@ -50,6 +57,26 @@ struct LineReader {
         }
         isFirst = false
         return line
+    }
+
+    /// Returns another reader of the remaining lines. Of a pipe, it has those that arrive before a pause and within
+    /// `maxBytes`, and `isComplete` is false if there may be more.
+    mutating func preview(maxBytes: Int) async throws(UserError) -> (lines: LineReader, isComplete: Bool) {
+        if let regularPath {
+            var second = try LineReader(path: regularPath)
+            while second.number < number, try await second.next() != nil {}
+            return (second, true)
+        }
+        var lines: [Line] = []
+        while bytesRead < maxBytes {
+            if offset == chunk.count, !isAtEnd, await !file.waitForInput(milliseconds: Self.pauseMilliseconds) { break }
+            guard let line = try await next() else { break }
+            lines.append(line)
+        }
+        pending = lines[...]
+        var copy: LineReader = self
+        copy.isAtEnd = true
+        return (copy, isAtEnd)
     }
 
     private static func unreadable(_ name: String, _ failure: StreamFile.Failure) -> UserError {

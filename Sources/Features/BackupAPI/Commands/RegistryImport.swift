@@ -11,6 +11,8 @@ struct RegistryImport {
         /// The server has an identical entry, and its lease restarts.
         case renewed
         case unchanged
+        /// The key may belong to another application.
+        case skipped
         case refused
     }
 
@@ -32,6 +34,8 @@ struct RegistryImport {
         var leases = 0
         /// The number of new drains that follow a new instance or key.
         var lateDrains: Int = 0
+        /// The number of changed keys that may belong to other applications.
+        var sharedKeys: Int = 0
 
         /// The limit on stored rejections. `counts` still includes all of them.
         static let maxRejections = 1000
@@ -45,15 +49,16 @@ struct RegistryImport {
     /// The limit on concurrent requests.
     static let maxConcurrentRequests = 16
 
-    let upload: EntryUpload
+    var upload: EntryUpload
+    /// Nil if the server runs an earlier release.
+    let keySpace: KeySpace?
+    let skipsSharedKeys: Bool
     /// The content hash of each entry on the server, keyed by the hash of its ID.
     var existing: [Int: Int]
     /// The lease that replaces the leases in the file, or nil to keep them.
     let lease: SavedEntry.Lease?
     /// Whether this is a dry run, which sends nothing.
-    let isDryRun: Bool
-    /// Called for every accepted entry of a dry run.
-    let onEntry: (Outcome, SavedEntry) -> Void
+    var isDryRun: Bool
     var summary = Summary()
 
     /// The result of uploading one entry. `rejection` is nil if the server accepted it.
@@ -61,8 +66,12 @@ struct RegistryImport {
 
     /// Writes all entries of a file whose header has already been read.
     ///
-    /// - Parameter progress: Called after each line with the number of bytes read.
-    mutating func run(_ lines: inout LineReader, progress: (Int) -> Void) async throws {
+    /// - Parameters:
+    ///   - progress: Called after each line with the number of bytes read.
+    ///   - onEntry: Called for every accepted entry of a dry run.
+    mutating func run(
+        _ lines: inout LineReader, progress: (Int) -> Void = { _ in }, onEntry: (Outcome, SavedEntry) -> Void
+    ) async throws {
         try await withThrowingTaskGroup(of: UploadResult.self) { group in
             // The instance ID that each request in flight claims, by the ID of its entry.
             var inFlight: [EntryID: String?] = [:]
@@ -93,8 +102,8 @@ struct RegistryImport {
                 let outcome = replaceExisting(by: entry)
                 if outcome == .new, id.kind == .instance || id.kind == .key { hasNewInstances = true }
                 if outcome == .new, id.kind == .drain, hasNewInstances { summary.lateDrains += 1 }
-                if entry.lease.expires { summary.leases += 1 }
-                guard outcome != .unchanged, !isDryRun else {
+                if entry.lease.expires, outcome != .skipped { summary.leases += 1 }
+                guard outcome != .unchanged, outcome != .skipped, !isDryRun else {
                     record((id, outcome, nil))
                     if isDryRun { onEntry(outcome, entry) }
                     continue
@@ -145,8 +154,13 @@ struct RegistryImport {
 
     private mutating func replaceExisting(by entry: SavedEntry) -> Outcome {
         let content: Int = entry.contentHash
-        guard let previous = existing.updateValue(content, forKey: entry.id.hashValue) else { return .new }
-        return previous != content ? .replaced : entry.lease.expires ? .renewed : .unchanged
+        let previous: Int? = existing.updateValue(content, forKey: entry.id.hashValue)
+        if previous == content, !entry.lease.expires { return .unchanged }
+        if keySpace?.shares(entry.id) == true {
+            guard !skipsSharedKeys else { return .skipped }
+            summary.sharedKeys += 1
+        }
+        return previous == nil ? .new : previous == content ? .renewed : .replaced
     }
 
     private mutating func record(_ result: UploadResult) {

@@ -2,7 +2,6 @@ import APISupport
 import ArgumentParser
 import Basics
 import CommandSupport
-import Glibc
 import ServerRuntime
 import Settings
 
@@ -17,7 +16,8 @@ struct RestoreCommand: AsyncParsableCommand {
             restore through one node takes effect on every node. Leased and discovered instances, sessions and locks \
             are never changed. Each set of dynamic DNS records in the backup replaces the one on the server. Use \
             --namespace to restore one namespace of the backup. Revocations are added, and never removed. It is safe \
-            to run a restore again.
+            to run a restore again. One 'regdns undo' reverts the restore of a namespace, and the command says \
+            beforehand what that will not cover.
             """,
             examples: "regdns restore registry.backup --dry-run", "regdns restore registry.backup --service billing",
             "regdns restore registry.backup --token-file operator.token",
@@ -46,11 +46,11 @@ struct RestoreCommand: AsyncParsableCommand {
 
     @OptionGroup(title: "Server") var client: ClientOptions
 
-    private var canPrompt: Bool { file != "-" && TerminalDevice.isTerminal(STDIN_FILENO) }
+    private var confirmation: Confirmation { Confirmation(command: "restore", path: file) }
 
     func run() async throws {
         let needsConfirmation = prune && !yes && !dryRun
-        if needsConfirmation, !canPrompt {
+        if needsConfirmation, !confirmation.canPrompt {
             throw UserError(
                 what: "--prune", why: "needs confirmation, but standard input is not available for a prompt",
                 remedy: "review the deletions with --dry-run, then add --yes")
@@ -78,16 +78,30 @@ struct RestoreCommand: AsyncParsableCommand {
                 .refused, what: "restore", why: "the server cannot accept \(rejected) of the entries",
                 remedy: "nothing was changed")
         }
-        try warnAboutSharedKeys(restore.count(where: \.result.changesSharedKey), preview)
+        let sharedKeys: Int = skipSharedKeys ? 0 : restore.count(where: \.result.changesSharedKey)
+        try confirmation.warn(aboutSharedKeys: sharedKeys, prompts: !yes && !dryRun) {
+            preview.printToStandardError(where: \.result.changesSharedKey)
+        }
+        try await restore.beginChanges(client)
         guard !dryRun else { return }
         if needsConfirmation, restore.count(.deleted) > 0 { try confirm(restore.count(.deleted), preview) }
 
         // First, so that a revoked token cannot use what is restored.
         try await server.restore(revocations)
-        try await restore.apply()
+        do throws(UserError) {
+            try await restore.apply()
+        } catch {
+            if error.status != .unreachable { await restore.offerUndo() }
+            throw error
+        }
+        try await finish(restore)
+    }
+
+    private func finish(_ restore: RestoreRun) async throws(UserError) {
         let report = RestoreReport(plans: restore.plans, isDryRun: false)
         report.print(client.format)
         if client.format == .json { report.printToStandardError { $0.result.reason != nil } }
+        await restore.offerUndo()
         let failed = restore.count(.failed)
         guard failed == 0 else {
             throw UserError(
@@ -101,18 +115,6 @@ struct RestoreCommand: AsyncParsableCommand {
             what: "restore", why: "is incomplete, because it skipped \(omitted) of the backup's entries",
             remedy: "the output has the reason for each")
         StandardStreams.printError(notice.description)
-    }
-
-    /// Without a terminal the restore continues, because the keys may as well be those of regdns's own etcd clients.
-    private func warnAboutSharedKeys(_ count: Int, _ preview: RestoreReport) throws(UserError) {
-        guard count > 0, !skipSharedKeys else { return }
-        let notice = UserError(
-            what: "restore", why: "rolls back \(count) etcd \(count == 1 ? "key" : "keys") outside --path-prefix",
-            remedy: "add --skip-shared-keys if other applications use the etcd cluster")
-        StandardStreams.printError(notice.description)
-        guard canPrompt, !yes, !dryRun else { return }
-        preview.printToStandardError(where: \.result.changesSharedKey)
-        try confirm("Roll back these keys too?")
     }
 
     private func selectedPlans(of backup: BackupFile) throws(UserError) -> [RestorePlan] {
@@ -156,14 +158,6 @@ struct RestoreCommand: AsyncParsableCommand {
 
     private func confirm(_ count: Int, _ preview: RestoreReport) throws(UserError) {
         preview.printToStandardError { $0.outcome == .deleted }
-        try confirm("Delete \(count) \(count == 1 ? "entry" : "entries") on all nodes?")
-    }
-
-    private func confirm(_ prompt: String) throws(UserError) {
-        StandardStreams.error(Array("\(prompt) [y/N] ".utf8))
-        let reply = PlainText.trimmed(readLine() ?? "") { $0.isWhitespace }
-        guard ["y", "yes"].contains(reply.lowercased()) else {
-            throw UserError(.refused, what: "restore", why: "cancelled", remedy: "nothing was changed")
-        }
+        try confirmation.ask("Delete \(count) \(count == 1 ? "entry" : "entries") on all nodes?")
     }
 }

@@ -14,6 +14,8 @@ struct RestorePlan: Sendable {
         let operation: RestoreOperation
         fileprivate var intended: Outcome
         fileprivate var isSent: Bool = true
+        /// The server's line for an entry that is updated or deleted.
+        fileprivate var replacedLine: [UInt8] = []
         /// The server's latest response for this step.
         fileprivate(set) var result = RestoreResult(.ok)
 
@@ -97,9 +99,10 @@ struct RestorePlan: Sendable {
             steps[index].intended = .unchanged
             steps[index].isSent = false
         } else if let index = indexOfWrite[id] {
-            steps[index].intended = steps[index].hasContent(of: line) ? .unchanged : .updated
+            let isSame: Bool = steps[index].hasContent(of: line)
+            (steps[index].intended, steps[index].replacedLine) = isSame ? (.unchanged, []) : (.updated, line)
         } else if prunes && !savedDrains.contains(id) || isReplaced(id) {
-            steps.append(Step(id: id, operation: .delete(id), intended: .deleted))
+            steps.append(Step(id: id, operation: .delete(id), intended: .deleted, replacedLine: line))
         }
     }
 
@@ -135,6 +138,21 @@ struct RestorePlan: Sendable {
     /// Records the server's results for a batch.
     mutating func record(_ results: [RestoreResult], for batch: [Int]) {
         for (index, result) in zip(batch, results) { steps[index].result = result }
+    }
+
+    /// Returns what an undo of the steps would revert.
+    func coverage(in keySpace: KeySpace) -> UndoCoverage {
+        var coverage = UndoCoverage()
+        for step in steps where [.created, .updated, .deleted].contains(step.outcome) {
+            let line: [UInt8] = if case .put(let line) = step.operation { line } else { step.replacedLine }
+            let hasHistory: Bool =
+                step.id.kind == .instance
+                || (try? SavedEntry(line: line)).map { keySpace.hasHistory($0, isDeleted: step.outcome == .deleted) }
+                    == true
+            coverage.add(
+                step.id.kind, bytes: step.operation.lineBytes + step.replacedLine.count, hasHistory: hasHistory)
+        }
+        return coverage
     }
 
     func count(_ outcome: Outcome) -> Int { steps.count { $0.outcome == outcome } }

@@ -13,6 +13,10 @@ struct RestoreRun {
     private let progress = ProgressLine()
     private var nextLogTime = ContinuousClock.now
     private(set) var plans: [RestorePlan]
+    /// Nil if the server runs an earlier release.
+    private var keySpace: KeySpace?
+    /// The history entries, by the index of their plan. Each namespace has its own history.
+    private var changes: [Int: UndoableChange] = [:]
 
     init(client: BackupClient, plans: [RestorePlan], skipsSharedKeys: Bool) {
         self.skipsSharedKeys = skipsSharedKeys
@@ -31,7 +35,9 @@ struct RestoreRun {
         let client = self.client
         for index in plans.indices {
             let namespace = plans[index].namespace
-            try await client.download(namespace: namespace) { line, isEntry in
+            var keySpace: KeySpace?
+            defer { self.keySpace = keySpace }
+            try await client.download(namespace: namespace, opened: { keySpace = KeySpace($0) }) { line, isEntry in
                 guard isEntry else { return }
                 progress.show("comparing namespace \(namespace)")
                 let entry = try BackupClient.entry(on: line)
@@ -40,6 +46,26 @@ struct RestoreRun {
             }
         }
         try await send(RestorePlan.Phase.allCases, isDryRun: true)
+    }
+
+    /// Reports what an undo will not cover, and makes the writes to each namespace one entry of its history.
+    mutating func beginChanges(_ options: ClientOptions) async throws(UserError) {
+        for (index, plan) in plans.enumerated() {
+            let what: String = plans.count > 1 ? "restore of namespace \(plan.namespace)" : "restore"
+            let coverage: UndoCoverage? = keySpace.map(plan.coverage)
+            coverage?.warn(about: what)
+            guard coverage.map({ $0.size.changes > 0 }) ?? (index == 0) else { continue }
+            var selected: ClientOptions = options
+            if plan.namespace != "default" || options.selectsTenant { selected.namespace = plan.namespace }
+            changes[index] = try await UndoableChange(
+                coverage == nil ? "restore" : what, coverage?.size ?? .init(),
+                with: client.api.selecting(namespace: coverage == nil ? nil : selected.namespace),
+                arguments: selected.repeatedArguments)
+        }
+    }
+
+    func offerUndo() async {
+        for index in plans.indices { await changes[index]?.offerUndo() }
     }
 
     mutating func apply() async throws(UserError) {
@@ -70,8 +96,7 @@ struct RestoreRun {
             do throws(UserError) {
                 let results = try await client.send(
                     operations, to: plans[index].namespace, service: plans[index].selection?.service,
-                    skipsSharedKeys: skipsSharedKeys, isDryRun: isDryRun
-                )
+                    skipsSharedKeys: skipsSharedKeys, isDryRun: isDryRun, ticket: changes[index]?.ticket)
                 plans[index].record(results, for: batch)
             } catch {
                 guard !isDryRun else { throw error }

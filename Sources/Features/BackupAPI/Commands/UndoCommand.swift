@@ -13,18 +13,19 @@ struct UndoCommand: AsyncParsableCommand {
         commandName: "undo", abstract: "Revert one entry of the history.", usage: "regdns undo [<options>] <ID>",
         discussion: CommandHelp.discussion(
             """
-            Restores what the entry deleted or changed, and deletes what it created. Nothing is written if a client \
-            has changed any of it since. An undo has its own entry in the history, and is safe to repeat.
+            Restores what the entry deleted or changed, and deletes what it created. Nothing is written unless all of \
+            it can be reverted, so a later change by a client blocks the undo. An undo has its own entry in the \
+            history, and is safe to repeat.
             """,
             examples: "regdns undo 1a2d1c0f3b84c21e --dry-run", "regdns undo 1a2d1c0f3b84c21e"))
 
-    @Argument(help: ArgumentHelp("The entry's ID, from 'regdns history' or 'regdns delete'.", valueName: "ID"))
+    @Argument(help: ArgumentHelp("The entry's ID, as 'regdns history' shows it.", valueName: "ID"))
     var id: String
 
     @Flag(help: "Show what would be undone, without changing anything.")
     var dryRun: Bool = false
 
-    @Flag(help: "Leave what has changed since as it is, and undo the rest.")
+    @Flag(help: "Skip what has changed since or cannot be reverted, and undo the rest.")
     var skipChanged: Bool = false
 
     @OptionGroup(title: "Server") var client: ClientOptions
@@ -46,14 +47,14 @@ struct UndoCommand: AsyncParsableCommand {
         if statuses.contains("conflict"), !skipChanged {
             throw UserError(.refused, what: id, why: "has parts that have changed since", remedy: Self.skipRemedy)
         }
-        if !json.strings("warnings").isEmpty {
-            throw UserError(
-                .refused, what: id, why: "the history may lack a part of this entry",
-                remedy: "check the result, and restore the rest from a backup")
+        if let warning = json.strings("warnings").first {
+            let remedy: String = skipChanged ? "check the result, and restore the rest from a backup" : Self.partRemedy
+            throw UserError(.refused, what: id, why: warning, remedy: remedy)
         }
     }
 
     private static let skipRemedy: String = "undo the later entries first, or add --skip-changed to undo the rest"
+    private static let partRemedy: String = "add --skip-changed to undo as much as possible"
 
     /// With an external store, only the server that recorded the entry knows it.
     private func send(_ path: String) async throws(UserError) -> JSONValue {
@@ -76,7 +77,9 @@ struct UndoCommand: AsyncParsableCommand {
             throw UserError(.refused, what: id, why: detail, remedy: "use the ID that 'regdns history' shows there")
         }
         if reply.status == 409 {
-            let remedy: String = detail.hasSuffix("undone") ? Self.skipRemedy : "choose another entry"
+            // The detail of a conflict starts with a quoted name.
+            let skip: String = detail.hasPrefix("\"") ? Self.skipRemedy : Self.partRemedy
+            let remedy: String = detail.hasSuffix("undone") ? skip : "choose another entry"
             throw UserError(.refused, what: id, why: detail, remedy: remedy)
         }
         return try api.document(reply)

@@ -59,7 +59,7 @@ struct BackupAPI: Sendable {
         let (tenant, gap) = (invocation.namespace, registry.completeness.gap)
         let reader = try await RegistryReader(
             self, only: tenant, for: .export(includesSources: query == "sources=true"))
-        return Self.lines(gap: gap) { send in
+        return lines(of: tenant, gap: gap) { send in
             var chunk: [UInt8] = []
             try await reader.forEachEntry(in: tenant) { entry in
                 chunk += entry.line + [UInt8(ascii: "\n")]
@@ -84,7 +84,7 @@ struct BackupAPI: Sendable {
             created: CivilTime(unixMilliseconds: clock.unixMilliseconds() / 1_000 * 1_000).rfc3339,
             node: registry.node, hasAllNamespaces: only == nil, isIncomplete: gap != nil || ScopedAccess.current != nil,
             revocations: revocations.filter { [nil, Namespace($0.tenant)].contains(only) })
-        return Self.lines(gap: gap) { send in
+        return lines(of: only, gap: gap) { send in
             var encoder = BackupEncoder(header: header)
             if encoder.bufferedBytes >= Self.chunkBytes { try await Self.send(encoder.flush(), to: send) }
             for tenant in reader.tenants {
@@ -98,11 +98,15 @@ struct BackupAPI: Sendable {
         }
     }
 
-    private static func lines(
-        gap: Completeness.Gap?, _ body: @escaping @Sendable (HTTPResponse.Send) async throws -> Void
+    /// - Parameter tenant: Nil for all.
+    private func lines(
+        of tenant: Namespace?, gap: Completeness.Gap?,
+        _ body: @escaping @Sendable (HTTPResponse.Send) async throws -> Void
     ) -> HTTPResponse {
         var headers: HTTPFields = [.contentType: "application/x-ndjson"]
         headers[IncompleteHeader.gap] = gap?.name
+        let isShared: Bool = registry.isMirror && !writer.takesSingleWrites && tenant == .default
+        KeySpace(prefix: registry.layout.prefixBytes, sharesOthers: isShared).add(to: &headers)
         return HTTPResponse(status: .ok, headers: headers, body: .stream(body))
     }
 

@@ -35,6 +35,10 @@ struct UndoAPI: Sendable {
             throw APIError(.badRequest, failure.message, detail: "body: expected none; the options are in the query")
         }
         try api.writer.checkContent(failing: failure.message)
+        if let ticket = WriteAuthor.current?.ticket, !history.accepts(ticket: ticket, for: id, in: invocation.namespace)
+        {
+            throw failure.with(detail: "its requests went to several nodes, or the node has restarted")
+        }
         let entry: StoredEntry = try await history.entry(id, in: invocation.namespace)
         var steps: [UndoStep] = UndoStep.steps(of: entry.records())
         guard !steps.isEmpty else {
@@ -47,17 +51,26 @@ struct UndoAPI: Sendable {
         let policies: [String: PolicyUndo] = try await PolicyUndo.all(
             in: steps, of: id, history, target.registry, tenant: target.tenant)
         let writer = UndoWriter(target, undoing: id, steps: steps, policies: policies)
+        var intents: [[Intent]] = []
         for index in steps.indices {
-            steps[index] = try writer.check(steps[index])
+            let planned: (step: UndoStep, intents: [Intent]) = try writer.check(steps[index])
+            steps[index] = planned.step
+            intents.append(planned.intents)
             if index % 100 == 99 { await Task.yield() }
+        }
+        var warnings: [String] = entry.mayBeIncomplete ? ["the history may lack some changes of this entry"] : []
+        if let limit = writer.limitExceeded(by: steps, intents) {
+            warnings.append("there is no room for all of it (\(limit))")
         }
         let isDryRun: Bool = query["dry_run"] == "true"
         if !isDryRun {
-            if query["skip_changed"] != "true" { try Self.refuseConflicts(in: steps) }
+            if query["skip_changed"] != "true", let obstacle = Self.conflict(in: steps) ?? warnings.first {
+                throw failure.with(detail: "\(obstacle), so nothing was undone")
+            }
             WriteAuthor.current?.note = "undo of \(id)"
+            WriteAuthor.current?.isCommand = true
             steps = await writer.revert(steps)
         }
-        let warnings: [String] = entry.mayBeIncomplete ? ["The history may lack some changes of this entry."] : []
         var fields: [(String, JSONValue)] = [
             ("dry_run", .bool(isDryRun)), ("changes", .array(steps.map(\.json))), ("warnings", .texts(warnings)),
         ]
@@ -65,11 +78,9 @@ struct UndoAPI: Sendable {
         return .json(.ok, .object(fields))
     }
 
-    private static func refuseConflicts(in steps: [UndoStep]) throws(APIError) {
+    private static func conflict(in steps: [UndoStep]) -> String? {
         let conflicts: [UndoStep] = steps.filter { $0.status == .conflict }
-        guard let first = conflicts.first else { return }
         let more: String = conflicts.count > 1 ? " (and \(conflicts.count - 1) more)" : ""
-        throw UndoWriter.failure.with(
-            detail: "\(PlainText.quoted(first.state.displayName)): \(first.reason ?? "")\(more), so nothing was undone")
+        return conflicts.first.map { "\(PlainText.quoted($0.state.displayName)): \($0.reason ?? "")\(more)" }
     }
 }

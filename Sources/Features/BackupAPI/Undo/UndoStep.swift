@@ -13,6 +13,15 @@ struct UndoStep: Sendable {
         case failed
     }
 
+    /// The order in which steps are reverted.
+    enum Phase: CaseIterable, Sendable {
+        /// Consul nodes and drains, which decide whether a restored instance resolves.
+        case context
+        case writes
+        /// These come last, so that a service whose instances were replaced is never left without one.
+        case deletions
+    }
+
     let before: RecordedState?
     var lastRecord: HistoryRecord
     /// The state that names the target.
@@ -21,6 +30,7 @@ struct UndoStep: Sendable {
     var reason: String?
 
     var after: RecordedState? { lastRecord.after }
+    var phase: Phase { before == nil ? .deletions : state.kind == .node || state.kind == .drain ? .context : .writes }
     /// The service, if the target is a part of its routing policy.
     var policyService: String? { state.kind == .policy ? RoutingPolicy.service(ofKey: state.key) : nil }
 

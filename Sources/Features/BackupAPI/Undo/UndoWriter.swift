@@ -32,7 +32,19 @@ struct UndoWriter: Sendable {
     }
 
     /// Returns the step with the result that reverting it would have. Throws if the client lacks the right to do so.
-    func check(_ step: UndoStep) throws(APIError) -> UndoStep { try plan(step).step }
+    func check(_ step: UndoStep) throws(APIError) -> (step: UndoStep, intents: [Intent]) {
+        try plan(step, reusesLease: false)
+    }
+
+    /// Describes the limit of the registry that the steps would exceed together, given the intents of each.
+    func limitExceeded(by steps: [UndoStep], _ intents: [[Intent]]) -> String? {
+        guard steps.contains(where: { $0.status == .ok && $0.before != nil }) else { return nil }
+        // The first step of a policy has the writes of all its parts.
+        var policies: Set<String> = []
+        let due: [Int] = steps.indices.filter { steps[$0].policyService.map { policies.insert($0).inserted } ?? true }
+        let ordered: [Int] = due.filter { steps[$0].before == nil } + due.filter { steps[$0].before != nil }
+        return registry.limitExceeded(by: ordered.flatMap { intents[$0] }).map { APIError($0, failing: "").detail }
+    }
 
     /// Reverts the steps whose status is `ok`.
     func revert(_ steps: [UndoStep]) async -> [UndoStep] {
@@ -47,9 +59,12 @@ struct UndoWriter: Sendable {
             }
             due.append(index)
         }
-        // The health of a Consul service depends on its node's checks.
-        for isNode in [true, false] {
-            await revert(steps, at: due.filter { (steps[$0].state.kind == .node) == isNode }, into: &results)
+        for phase in UndoStep.Phase.allCases {
+            await revert(steps, at: due.filter { steps[$0].phase == phase }, into: &results)
+        }
+        // The deletions may have made room.
+        if due.contains(where: { steps[$0].phase == .deletions && results[$0].status == .ok }) {
+            await revert(steps, at: due.filter { results[$0].status == .failed }, into: &results)
         }
         for index in steps.indices {
             guard let first = steps[index].policyService.flatMap({ firstSteps[$0] }) else { continue }

@@ -35,3 +35,11 @@ extension ServiceDrain {
         return host
     }
 }
+
+extension UndoableChange.Size {
+    /// The size of adding or removing the drains of instances.
+    init(drains ids: [String], of service: String, reasonBytes: Int) {
+        let bytes: Int = ids.reduce(0) { $0 + $1.utf8.count + service.utf8.count + reasonBytes + 64 }
+        self.init(changes: ids.count, bytes: bytes)
+    }
+}

@@ -1,5 +1,4 @@
 import ArgumentParser
-import Basics
 import CommandSupport
 import RegistryClient
 import ServerRuntime
@@ -26,27 +25,44 @@ struct DeleteCommand: AsyncParsableCommand {
         let api = try client.api()
         let target = try await InstanceTarget(target).resolved(with: api)
         let service = target.service
-        if target.id == nil, try await delete(service: service, with: api) { return }
-        let instances = try await target.candidates(with: api)
-        var deleted: [String] = []
-        var historyIDs: [String?] = []
-        defer { historyIDs.forEach(printUndo) }
-        for instance in target.matches(among: instances) {
-            let result = try await api.call { client throws(RegdnsError) in try await client.delete(instance.id) }
-            if result.existed { deleted.append(instance.id) }
-            historyIDs.append(result.historyID)
+        var change: UndoableChange?
+        if target.id == nil {
+            change = try await begin(deleting: service, api)
+            if let change, try await delete(service: service, with: change.api, as: change) { return }
         }
-        if deleted.isEmpty, target.id != nil, try await isEmptyService(target.text, api),
+        let instances = try await target.candidates(with: api)
+        let matches: [ServiceInstance] = target.matches(among: instances)
+        if matches.isEmpty, target.id != nil, try await isEmptyService(target.text, api),
             try await delete(service: target.text, with: api)
         {
             return
         }
+        var deleted: [String] = []
+        var entry: String?
+        if change == nil, !matches.isEmpty { change = try await begin(deleting: nil, api) }
+        for instance in matches {
+            let result = try await (change?.api ?? api).call { client throws(RegdnsError) in
+                try await client.delete(instance.id)
+            }
+            if result.existed { deleted.append(instance.id) }
+            entry = matches.count == 1 ? result.historyID : nil
+        }
         client.format.print(deleted.map { "deleted \(service)/\($0)" }, json: ["deleted": .texts(deleted)])
-        if deleted.isEmpty { throw target.notRegistered(among: instances) }
+        guard !deleted.isEmpty else { throw target.notRegistered(among: instances) }
+        await change?.offerUndo(requestEntry: entry)
+    }
+
+    /// - Parameter service: Nil for one instance.
+    private func begin(deleting service: String?, _ api: APIClient) async throws(UserError) -> UndoableChange {
+        try await UndoableChange(
+            "delete", .init(changes: 1, deleting: service), isOneRequest: true, with: api,
+            arguments: client.repeatedArguments)
     }
 
     /// Returns false if the server deleted nothing, which may be because it runs an earlier release.
-    private func delete(service: String, with api: APIClient) async throws(UserError) -> Bool {
+    private func delete(service: String, with api: APIClient, as change: UndoableChange? = nil)
+        async throws(UserError) -> Bool
+    {
         let result = try await api.call { client throws(RegdnsError) in try await client.deleteService(service) }
         guard let result else { return false }
         var fields: [(String, JSONValue)] = [("deleted", .texts(result.deleted))]
@@ -57,14 +73,8 @@ struct DeleteCommand: AsyncParsableCommand {
             let notice = UserError(what: service, why: "still has instances from a source", remedy: "remove them there")
             StandardStreams.printError(notice.description)
         }
-        if !result.deleted.isEmpty { printUndo(result.historyID) }
+        if !result.deleted.isEmpty { await change?.offerUndo(requestEntry: result.historyID) }
         return true
-    }
-
-    private func printUndo(_ historyID: String?) {
-        guard let historyID else { return }
-        let command: String = (["regdns", "undo", historyID] + client.repeatedArguments).joined(separator: " ")
-        StandardStreams.printError(PlainText.oneLine("To undo: \(command)"))
     }
 
     /// Whether an argument with a slash can only be the name of a service that is down.

@@ -50,14 +50,18 @@ struct DrainCommand: AsyncParsableCommand {
         }
     }
 
-    private func drain(_ target: InstanceTarget, _ api: APIClient) async throws(UserError) {
+    private func drain(_ target: InstanceTarget, _ api: APIClient) async throws {
         let (target, instances) = try await target.withCandidates(from: api)
         var drained: [String] = []
         var caches = CacheNotice()
-        for instance in target.matches(among: instances) {
-            if try await api.drain(instance, reason: reason ?? "", caches: &caches) { drained.append(instance.id) }
+        let (matches, reason): ([ServiceInstance], String) = (target.matches(among: instances), reason ?? "")
+        let size = UndoableChange.Size(drains: matches.map(\.id), of: target.service, reasonBytes: reason.utf8.count)
+        try await target.change("drain", size, api, client) { api in
+            for instance in matches where try await api.drain(instance, reason: reason, caches: &caches) {
+                drained.append(instance.id)
+            }
+            DrainReport.print("drained", ids: drained, of: target.service, client.format)
         }
-        DrainReport.print("drained", ids: drained, of: target.service, client.format)
         if drained.isEmpty { throw target.notRegistered(among: instances) }
         let several: String = target.tags.isEmpty ? target.service : "each drained instance of \(target.service)"
         await caches.report(drained.count == 1 ? "\(target.service)/\(drained[0])" : several, waits: wait)

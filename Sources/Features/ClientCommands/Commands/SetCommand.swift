@@ -57,7 +57,12 @@ struct SetCommand: AsyncParsableCommand {
         }
         let selected: [ServiceInstance] = target.matches(among: instances)
         guard !selected.isEmpty else { throw target.notRegistered(among: instances) }
-        guard let id = target.id else { return try await change(selected, with: update, api) }
+        guard let id = target.id else {
+            let bytes: Int = selected.reduce(0) { $0 + 2 * $1.json.serialized().count }
+            return try await target.change("set", .init(changes: selected.count, bytes: bytes), api, client) {
+                try await change(selected, with: update, $0)
+            }
+        }
         let changed = try await api.call { client throws(RegdnsError) in try await client.update(id, with: update) }
         client.format.print(["changed \(target.text)"], json: changed.json)
     }

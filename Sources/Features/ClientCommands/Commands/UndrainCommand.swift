@@ -37,7 +37,7 @@ struct UndrainCommand: AsyncParsableCommand {
         }
     }
 
-    private func undrain(_ target: InstanceTarget, _ api: APIClient) async throws(UserError) {
+    private func undrain(_ target: InstanceTarget, _ api: APIClient) async throws {
         let drains = try await api.drains()
         let drained = Set(drains.map(\.target))
         // The drain of an instance that is gone takes precedence over a service with the name `SERVICE/ID`.
@@ -53,10 +53,15 @@ struct UndrainCommand: AsyncParsableCommand {
         }
         var undrained: [String] = []
         // An explicit ID is always sent, because its drain may not have reached this node yet.
-        for id in ids where id == target.id || drained.contains(.instance(id)) {
-            if try await api.undrain(.instance(id)) { undrained.append(id) }
+        let due: [String] = ids.filter { $0 == target.id || drained.contains(.instance($0)) }
+        let reasonBytes: Int = drains.map(\.reason.utf8.count).max() ?? 0
+        try await target.change(
+            "undrain", .init(drains: due, of: target.service, reasonBytes: reasonBytes), api, client
+        ) {
+            api in
+            for id in due where try await api.undrain(.instance(id)) { undrained.append(id) }
+            DrainReport.print("undrained", ids: undrained, of: target.service, client.format)
         }
-        DrainReport.print("undrained", ids: undrained, of: target.service, client.format)
         let notices = hostDrainNotices(matches, drains)
         guard undrained.isEmpty else {
             for notice in notices { StandardStreams.printError(notice.description) }

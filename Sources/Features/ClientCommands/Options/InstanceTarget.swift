@@ -71,6 +71,16 @@ struct InstanceTarget: Sendable {
         }
     }
 
+    /// Runs the writes to the selected instances. Unless the target names one instance, they become one entry of the
+    /// history.
+    func change(
+        _ what: String, _ size: UndoableChange.Size, _ api: APIClient, _ options: ClientOptions,
+        _ writes: (APIClient) async throws -> Void
+    ) async throws {
+        guard id == nil, size.changes > 0 else { return try await writes(api) }
+        try await UndoableChange(what, size, with: api, arguments: options.repeatedArguments).run(writes)
+    }
+
     var text: String { id.map { "\(service)/\($0)" } ?? service }
 
     /// Returns those of the service's instances that the target selects.

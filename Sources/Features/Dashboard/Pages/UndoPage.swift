@@ -19,7 +19,9 @@ struct UndoPage {
     func write(into html: inout HTMLWriter) {
         html.add(.h1, text: title)
         html.affectedNamespace(pageRequest)
-        for warning in result.strings("warnings") { html.add(.p, .class("gap"), text: warning) }
+        for warning in result.strings("warnings") {
+            html.add(.p, .class("gap"), text: "The undo is partial: \(warning).")
+        }
         let all: [JSONValue] = result.elements("changes")
         let sorted: [JSONValue] = all.filter { $0.member("reason") != nil } + all.filter { $0.member("reason") == nil }
         html.table("Effects", [Self.name, Self.effect]) { html in
@@ -31,7 +33,8 @@ struct UndoPage {
             html.add(.p, .class("hint"), text: "And \(grouped(all.count - Self.maxRows)) more.")
         }
         html.form(pageRequest.link(.undo), pageRequest) { html in
-            let (skips, canUndo): (Bool, Bool) = (count("conflict") > 0, isDryRun && count("ok") > 0)
+            let skips: Bool = count("conflict") > 0 || !result.strings("warnings").isEmpty
+            let canUndo: Bool = isDryRun && count("ok") > 0
             html.hidden("id", id)
             html.hidden("skip_changed", "\(skips)")
             html.add(.div, .class("actions")) { html in

@@ -1,6 +1,10 @@
 package import HTTPServer
 package import RegistryStore
 
+extension WriteAuthor {
+    static let ticketHeader = HeaderName("X-Regdns-History-Ticket")
+}
+
 extension Deferred {
     /// Attributes the writes of the deferred work to a request.
     package func attributed(to author: WriteAuthor) -> Deferred {

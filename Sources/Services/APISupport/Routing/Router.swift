@@ -221,8 +221,8 @@ package final class Router: HTTPResponder {
         guard invocation.call.method != .get else { return result }
         let identity: Identity? = invocation.visibility == .all ? .operator : start.identity
         let author = WriteAuthor(
-            api: (operation.dialect ?? dialect).apiName, client: invocation.call.client, subject: identity?.subject
-        )
+            api: (operation.dialect ?? dialect).apiName, client: invocation.call.client, subject: identity?.subject,
+            ticket: invocation.call.headers[WriteAuthor.ticketHeader])
         return result.attributed(to: author)
     }
 

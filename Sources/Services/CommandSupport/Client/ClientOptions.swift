@@ -210,11 +210,13 @@ extension APIClient {
     }
 
     /// A client for the same servers whose requests select `namespace`. Nil selects the token's own namespace.
-    package func selecting(namespace: String?) -> APIClient {
+    package func selecting(namespace: String?) -> APIClient { changingClients { $0.namespace = namespace } }
+
+    func changingClients(_ change: (inout ServerClient) -> Void) -> APIClient {
         let current = http.current
         let clients = ([current] + http.clients.filter { $0.server != current.server }).map { client in
             var client = client
-            client.namespace = namespace
+            change(&client)
             return client
         }
         return APIClient(http: ServerPool(clients[0], others: Array(clients.dropFirst())))

@@ -9,7 +9,7 @@ package import Settings
 /// server is busy.
 package struct PinnedServer: Sendable {
     package let api: APIClient
-    package let link: ServerLink
+    package var link: ServerLink
 
     /// How long to retry while the server responds with 429 or 503, for example during shutdown or when its disk is
     /// full.

@@ -14,6 +14,8 @@ package struct ServerClient: Sendable {
 
     /// The namespace that requests select with a header. Nil uses the token's own namespace.
     package var namespace: String?
+    /// See `UndoableChange`.
+    var historyTicket: String?
 
     /// - Parameter token: The bearer token, or nil to send none.
     init(server: ServerURL, token: String?, tls: ClientTLS? = nil) {
@@ -35,7 +37,7 @@ package struct ServerClient: Sendable {
         var link = ServerLink(
             server.address, token: token, tls: tls, deadline: deadline, connections: connections,
             name: "regdns/\(BuildInfo.version)")
-        link.namespace = namespace
+        (link.namespace, link.historyTicket) = (namespace, historyTicket)
         return link
     }
 }

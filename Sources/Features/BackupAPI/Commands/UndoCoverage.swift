@@ -1,0 +1,29 @@
+import CommandSupport
+import ServerRuntime
+import Settings
+
+/// Divides the changes of an import or a restore into those that an undo reverts, and those without a history.
+struct UndoCoverage: Sendable {
+    private(set) var size = UndoableChange.Size()
+    private var uncovered: [EntryID.Kind: Int] = [:]
+
+    /// - Parameter bytes: The size of the entry's lines before and after the change.
+    mutating func add(_ kind: EntryID.Kind, bytes: Int, hasHistory: Bool) {
+        guard hasHistory else { return uncovered[kind, default: 0] += 1 }
+        size.changes += 1
+        size.bytes += bytes
+    }
+
+    /// Names the changes that an undo will not revert.
+    func warn(about what: String) {
+        let parts: [String] = uncovered.sorted { $0.key.noun < $1.key.noun }.map { kind, count in
+            let noun: String = kind == .key ? "plain key" : kind.noun
+            return "\(count) " + (count == 1 ? noun : kind == .directory ? "directories" : noun + "s")
+        }
+        guard !parts.isEmpty else { return }
+        let notice = UserError(
+            what: what, why: "changes \(parts.joined(separator: " and ")), which an undo will not revert",
+            remedy: "only a backup has their previous state")
+        StandardStreams.printError(notice.description)
+    }
+}
