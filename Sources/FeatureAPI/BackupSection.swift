@@ -17,7 +17,9 @@ package protocol BackupSection: Sendable {
     func restoredInstance(_ saved: Registration, isLocalClient: Bool, in tenant: Namespace) throws(APIError)
         -> RestoredInstance
     /// Returns why an undo must not write an earlier state of an instance, although that has not changed since.
-    func conflict(revertingTo saved: Registration, in tenant: Namespace) -> String?
+    ///
+    /// - Parameter nodes: The names of the records that the undo reverts first.
+    func conflict(revertingTo saved: Registration, after nodes: Set<String>, in tenant: Namespace) -> String?
     /// Returns the lease that follows from the checks of a `restoredInstance`.
     func lease(of restored: Registration) -> LeaseRequest
     /// Returns the name of the only node that the API knows at this address, unless it is this node.

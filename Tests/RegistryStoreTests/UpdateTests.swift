@@ -5,6 +5,10 @@ import Synchronization
 import Testing
 
 struct UpdateTests {
+    final class Counter: Sendable {
+        let value = Atomic(0)
+    }
+
     let clock = VirtualClock()
     let key = Array("/counter".utf8)
 
@@ -61,7 +65,7 @@ struct UpdateTests {
     func turns() async throws {
         let (mirror, remote) = (try registry(isMirror: true), try registry())
         let writes = Atomic(0)
-        let plans = Atomic(0)
+        let plans = Counter()
         let store = FakeExternalStore(
             remote,
             refusal: { _ in
@@ -75,8 +79,8 @@ struct UpdateTests {
                     try await mirror.update(through: store) { () async throws(RegistryError) in
                         let intents = increment(in: remote)
                         // All plan the same write first, and none plans again until the others are queued.
-                        let isRepeated = plans.add(1, ordering: .relaxed).newValue > 200
-                        while plans.load(ordering: .relaxed) < 200
+                        let isRepeated = plans.value.add(1, ordering: .relaxed).newValue > 200
+                        while plans.value.load(ordering: .relaxed) < 200
                             || isRepeated && mirror.updates.count + value(in: remote) < 200
                         { await Task.yield() }
                         return intents

@@ -172,9 +172,10 @@ extension ConsulAPI: BackupSection {
         return .write(registration, intents: intents, warning: warning)
     }
 
-    package func conflict(revertingTo saved: Registration, in namespace: Namespace) -> String? {
+    package func conflict(revertingTo saved: Registration, after nodes: Set<String>, in namespace: Namespace) -> String?
+    {
         guard var record = saved.instance.flatMap(ServiceRecord.init(importing:)) else { return nil }
-        if changes.record(ofService: record.storeID, in: namespace) != nil,
+        if !nodes.contains(record.node), changes.record(ofService: record.storeID, in: namespace) != nil,
             followingNode(saved, &record, in: namespace).host != saved.host
         {
             return "it has the address of its Consul node, which has moved"

@@ -805,7 +805,7 @@ paths:
       description: >-
         Checks that an entry of the given size could be undone, and returns a ticket. For an hour, the changes of all
         requests that send the ticket to this node in the X-Regdns-History-Ticket header form one entry. Another node,
-        or this one after a restart, makes separate entries. To find out whether that has happened, send the ticket
+        or this one after a restart, ignores the ticket. To find out whether that has happened, send the ticket
         with a dry run of the undo, which then returns 409.
       requestBody:
         required: true
@@ -833,7 +833,7 @@ paths:
                 properties:
                   id: {type: string, description: 'Entry ID'}
                   ticket: {type: string, description: 'The value for X-Regdns-History-Ticket'}
-        '409': {$ref: '#/components/responses/NotUndone'}
+        '409': {$ref: '#/components/responses/NoRoomInHistory'}
         '501': {$ref: '#/components/responses/NoHistory'}
   /api/v1/history/{id}/undo:
     post:
@@ -1399,6 +1399,7 @@ components:
     Taken: {<<: *error, description: 'The request has replace set to false, and another service or endpoint has the ID; detail names it'}
     NoHistory: {<<: *error, description: 'The server runs with --history-size off'}
     NoSite: {<<: *error, description: 'The node runs without --site'}
+    NoRoomInHistory: {<<: *error, description: 'The history could not hold such an entry'}
     NotUndone: {<<: *error, description: 'Something has changed since, or the entry cannot be undone'}
     NoCluster: {<<: *error, description: 'The node is not in a cluster, or the cluster rejected the request'}
     Gone: {<<: *error, description: 'The instance has expired, was deregistered, or never existed'}

@@ -208,6 +208,13 @@ package struct KeyLayout: Sendable {
         return isOutsideReservedPaths(key, from: domainBytes.count)
     }
 
+    /// Returns the directory of each of a namespace's domains, such as `/skydns/local/skydns/`.
+    package func serviceDirectories(of namespace: Namespace) -> [[UInt8]] {
+        owners.owners.filter { $0.value == owners.number(of: namespace) }
+            .compactMap { try? OwnerName(wire: Array($0.key)) }
+            .map { KeyLayout(prefix: prefix, domain: $0).domainBytes }
+    }
+
     /// Returns the part of a service key after the domain. As in DNS resolution, the closest enclosing domain must
     /// belong to `namespace`.
     private func servicePath(ofKey key: [UInt8], in namespace: Namespace) -> ArraySlice<UInt8>? {

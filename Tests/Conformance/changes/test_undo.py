@@ -125,14 +125,15 @@ class Undo(ChangeTest):
             self.assertEqual([node.request("POST", path + query, None, each)[0] for each in clients], [403] * 3 + [200])
         wait_for(lambda: node.call("GET", "/api/v1/instances", None, owner)["instances"], "its check passes again")
 
-    def test_a_full_namespace_takes_what_fits_and_the_rest_later(self):
+    def test_a_full_namespace_takes_what_fits_only_on_request(self):
         node = self.server("--namespace-capacity", 10)
         for number in range(10):
             node.register("web", f"10.0.0.{number}:80", lease="never")
         output(node, "delete", "web")
         entry = latest(node)
         node.register("db", "10.0.1.1:80")
-        self.assertEqual((run(node, "undo", entry).returncode, len(node.addresses("web"))), (1, 9))
+        self.assertEqual((run(node, "undo", entry).returncode, len(node.addresses("web"))), (1, 0))
+        self.assertEqual((run(node, "undo", entry, "--skip-changed").returncode, len(node.addresses("web"))), (1, 9))
         output(node, "delete", "db")
         output(node, "undo", entry)
         self.assertEqual(len(node.addresses("web")), 10)

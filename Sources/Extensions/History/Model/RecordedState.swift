@@ -13,8 +13,11 @@ package struct RecordedState: Sendable {
         /// A node of the Consul catalog.
         case node
 
-        /// Whether only a client's delete is recorded. The effects of other changes show in the instances.
-        var recordsOnlyDeletes: Bool { self == .outage || self == .node }
+        /// Routine changes of outages and nodes are omitted, because their effects show in the instances.
+        func isRecorded(isDelete: Bool, by author: WriteAuthor?) -> Bool {
+            guard self == .outage || self == .node else { return true }
+            return author != nil && isDelete || self == .node && author?.isCommand == true
+        }
 
         /// Returns nil for the entries that have no history, such as plain keys.
         init?(_ entry: Entry) {

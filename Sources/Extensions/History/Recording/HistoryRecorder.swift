@@ -59,10 +59,10 @@ final class HistoryRecorder: ChangeRecorder {
             // A side effect has the version of an earlier write, and belongs to the change that caused it.
             if !change.isSideEffect { requested = writer(of: change, in: batch) }
             guard var writer = requested, writer.isOwn || !isLoading else { continue }
-            if kind.recordsOnlyDeletes, change.current != nil || writer.author == nil { continue }
             followHostDrains(change, of: kind, &writer)
             let continuesEntry: Bool = writer.author?.entryNumber ?? 0 != 0
             if !continuesEntry, let author = writer.author { redeemTicket(of: author, in: change.namespace) }
+            guard kind.isRecorded(isDelete: change.current == nil, by: writer.author) else { continue }
             let id: HistoryID = id(of: change, by: writer, revision: batch.revision, after: last)
             var terms: (previous: LeaseTerms?, current: LeaseTerms?) = leases(change)
             // A mirror learns the duration of a new lease only after the change.
@@ -149,7 +149,7 @@ final class HistoryRecorder: ChangeRecorder {
 
 extension Change {
     fileprivate func isAudited(_ kind: RecordedState.Kind) -> Bool {
-        guard let current, kind == .instance else { return current == nil || kind != .record }
+        guard let current, kind == .instance else { return current == nil || kind == .drain || kind == .policy }
         guard let previous else { return false }
         func hasMaintenance(_ entry: Entry) -> Bool {
             entry.health?.results.contains { $0.state == .maintenance } == true

@@ -33,7 +33,7 @@ extension ChangeHistory {
             if !entry.isFromSource { bytes += Self.recordBytes(deleting: entry) }
         }
         guard bytes <= room else {
-            throw refusal("it needs more than the \(room >> 10) KiB that the history has for it")
+            throw refusal("it is too large for the history, which has room for \(room >> 10) KiB")
         }
         let (id, ticket): (HistoryID, String) = recorder.begin(in: tenant)
         return .json(.ok, ["id": .string("\(id)"), "ticket": .string(ticket)])

@@ -112,7 +112,9 @@ final class HistoryStore: Sendable {
             // A failed flush has scheduled the next attempt.
             guard queue.failure == nil || queue.flushDelay == nil else { return }
             let isFilling: Bool = queue.counters.queuedBytes > limits.queueBytes / 8
-            schedule(after: isFilling ? 0 : change.isAudited ? Self.urgentDelay : Self.flushDelay, &queue)
+            // A command ends with a read, which flushes. A chunk for each of its changes would double their size.
+            let isDue: Bool = change.isAudited && change.author?.isCommand != true
+            schedule(after: isFilling ? 0 : isDue ? Self.urgentDelay : Self.flushDelay, &queue)
         }
     }
 

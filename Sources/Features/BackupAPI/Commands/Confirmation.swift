@@ -26,12 +26,14 @@ struct Confirmation {
     /// - Parameter list: Prints the keys before a prompt.
     func warn(aboutSharedKeys count: Int, prompts: Bool, list: () -> Void = {}) throws(UserError) {
         guard count > 0 else { return }
+        // An import may also create them.
+        let (does, doIt): (String, String) = command == "restore" ? ("rolls back", "Roll back") : ("changes", "Change")
         let notice = UserError(
-            what: command, why: "rolls back \(count) etcd \(count == 1 ? "key" : "keys") outside --path-prefix",
+            what: command, why: "\(does) \(count) etcd \(count == 1 ? "key" : "keys") outside --path-prefix",
             remedy: "add --skip-shared-keys if other applications use the etcd cluster")
         StandardStreams.printError(notice.description)
         guard canPrompt, prompts else { return }
         list()
-        try ask("Roll back these keys too?")
+        try ask("\(doIt) these keys too?")
     }
 }

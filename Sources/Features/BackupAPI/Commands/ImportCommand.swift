@@ -45,6 +45,7 @@ struct ImportCommand: AsyncParsableCommand {
     @OptionGroup(title: "Server") var client: ClientOptions
 
     private var path: String { file ?? "-" }
+    private var confirmation: Confirmation { Confirmation(command: "import", path: path) }
 
     func run() async throws {
         let lease = try leaseOverride()
@@ -56,9 +57,12 @@ struct ImportCommand: AsyncParsableCommand {
         defer { progress.clear() }
         let server = try await BackupClient(api, connections: RegistryImport.maxConcurrentRequests)
         var existing: [Int: Int] = [:]
+        var replaced: [Int: ImportPreview.Replaced] = [:]
         var keySpace: KeySpace?
         let isLossless = try await server.export(includesSources: true, opened: { keySpace = KeySpace($0) }) { entry in
             existing[entry.id.hashValue] = entry.contentHash
+            replaced[entry.id.hashValue] = .init(
+                bytes: entry.line.count, hasHistory: keySpace?.hasHistory(entry) == true)
             progress.show("reading the server: \(existing.count) entries")
         }
         guard keySpace != nil || !skipSharedKeys else {
@@ -70,9 +74,12 @@ struct ImportCommand: AsyncParsableCommand {
         var importer = RegistryImport(
             upload: EntryUpload(server: server.server, isLossless: isLossless), keySpace: keySpace,
             skipsSharedKeys: skipSharedKeys, existing: existing, lease: lease, isDryRun: isDryRun)
-        let preview = try await ImportPreview(of: importer, reading: &lines)
+        let preview = try await ImportPreview(of: importer, reading: &lines, over: replaced)
         progress.clear()
         let change: UndoableChange? = try await prepare(preview, isKnown: keySpace != nil, api)
+        try confirmation.warn(aboutSharedKeys: preview.sharedKeyCount, prompts: !yes && !isDryRun) {
+            for name in preview.sharedKeys { StandardStreams.printError(PlainText.oneLine(name)) }
+        }
         importer.upload.server.link.historyTicket = change?.ticket
         let write: (APIClient) async throws -> Void = { _ in try await run(&importer, &lines, after: preview, progress)
         }
@@ -81,10 +88,6 @@ struct ImportCommand: AsyncParsableCommand {
 
     /// Warns about what cannot be reverted. Returns nil if there is nothing that an undo could revert.
     private func prepare(_ preview: ImportPreview, isKnown: Bool, _ api: APIClient) async throws -> UndoableChange? {
-        try Confirmation(command: "import", path: path)
-            .warn(aboutSharedKeys: preview.sharedKeyCount, prompts: !yes && !isDryRun) {
-                for name in preview.sharedKeys { StandardStreams.printError(PlainText.oneLine(name)) }
-            }
         preview.coverage.warn(about: "import")
         guard preview.coverage.size.changes > 0 || !preview.isComplete || !isKnown else { return nil }
         let change = try await UndoableChange(
@@ -124,8 +127,7 @@ struct ImportCommand: AsyncParsableCommand {
         }
         progress.clear()
         report(importer.summary, of: lines, client.format)
-        try Confirmation(command: "import", path: path)
-            .warn(aboutSharedKeys: importer.summary.sharedKeys - preview.sharedKeyCount, prompts: false)
+        try confirmation.warn(aboutSharedKeys: importer.summary.sharedKeys - preview.sharedKeyCount, prompts: false)
         if let failure { throw failure }
         if !importer.summary.rejections.isEmpty { throw ExitStatus.refused }
     }

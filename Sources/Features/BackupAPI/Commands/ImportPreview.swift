@@ -1,5 +1,14 @@
+import Basics
+import JSON
+
 /// What an import would change, from a first pass over its input.
 struct ImportPreview {
+    /// What the history would record about an entry that the import replaces.
+    struct Replaced {
+        let bytes: Int
+        let hasHistory: Bool
+    }
+
     /// How much of a pipe is held in memory for that pass.
     private static let maxPipeBytes: Int = 16 << 20
     private static let maxListedKeys: Int = 20
@@ -11,8 +20,10 @@ struct ImportPreview {
     /// False if a pipe has more lines than the pass has seen.
     private(set) var isComplete: Bool = true
 
-    /// - Parameter lines: The input after its header. It returns the same lines afterwards.
-    init(of importer: RegistryImport, reading lines: inout LineReader) async throws {
+    /// - Parameters:
+    ///   - lines: The input after its header. It returns the same lines afterwards.
+    ///   - existing: The entries on the server, by the hash of their ID.
+    init(of importer: RegistryImport, reading lines: inout LineReader, over existing: [Int: Replaced]) async throws {
         guard let keySpace = importer.keySpace else { return }
         var pass: LineReader
         (pass, isComplete) = try await lines.preview(maxBytes: Self.maxPipeBytes)
@@ -25,9 +36,23 @@ struct ImportPreview {
                 guard outcome != .unchanged, outcome != .skipped else { return }
                 if keySpace.shares(entry.id), sharedKeys.count < Self.maxListedKeys { sharedKeys.append(entry.name) }
                 guard outcome != .renewed else { return }
-                let bytes: Int = entry.line.count * (outcome == .new ? 1 : 2)
-                coverage.add(entry.id.kind, bytes: bytes, hasHistory: keySpace.hasHistory(entry))
+                let replaced: Replaced? = existing[entry.id.hashValue]
+                coverage.add(
+                    entry.id.kind, bytes: entry.line.count + (replaced?.bytes ?? 0),
+                    hasHistory: keySpace.hasHistory(entry) && replaced?.hasHistory != false)
+                if replaced != nil, entry.hasConsulChecks { coverage.addCheckResults() }
             })
         (self.coverage, self.sharedKeys, sharedKeyCount) = (coverage, sharedKeys, dryRun.summary.sharedKeys)
+    }
+}
+
+extension SavedEntry {
+    /// Unlike other lines, those of Consul services and nodes include the results of their checks.
+    fileprivate var hasConsulChecks: Bool {
+        switch kind {
+        case .instance(_, let details): details?.extra?.contains(text: #""Checks":[{"#) == true
+        case .apiRecord(_, let value): !value.elements("Checks").isEmpty
+        default: false
+        }
     }
 }

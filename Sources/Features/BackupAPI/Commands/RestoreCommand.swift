@@ -78,11 +78,11 @@ struct RestoreCommand: AsyncParsableCommand {
                 .refused, what: "restore", why: "the server cannot accept \(rejected) of the entries",
                 remedy: "nothing was changed")
         }
+        try await restore.beginChanges(client)
         let sharedKeys: Int = skipSharedKeys ? 0 : restore.count(where: \.result.changesSharedKey)
         try confirmation.warn(aboutSharedKeys: sharedKeys, prompts: !yes && !dryRun) {
             preview.printToStandardError(where: \.result.changesSharedKey)
         }
-        try await restore.beginChanges(client)
         guard !dryRun else { return }
         if needsConfirmation, restore.count(.deleted) > 0 { try confirm(restore.count(.deleted), preview) }
 

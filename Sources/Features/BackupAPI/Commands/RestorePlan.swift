@@ -49,6 +49,8 @@ struct RestorePlan: Sendable {
 
     let namespace: String
     private let prunes: Bool
+    /// Nil before the comparison, and if the server runs an earlier release.
+    var keySpace: KeySpace?
     /// Set if only one service is restored.
     private(set) var selection: ServiceSelection?
     /// The writes in file order, then the deletions.
@@ -141,14 +143,16 @@ struct RestorePlan: Sendable {
     }
 
     /// Returns what an undo of the steps would revert.
-    func coverage(in keySpace: KeySpace) -> UndoCoverage {
+    func coverage() -> UndoCoverage? {
+        guard let keySpace else { return nil }
         var coverage = UndoCoverage()
         for step in steps where [.created, .updated, .deleted].contains(step.outcome) {
-            let line: [UInt8] = if case .put(let line) = step.operation { line } else { step.replacedLine }
+            let line: [UInt8] = if case .put(let line) = step.operation { line } else { [] }
             let hasHistory: Bool =
                 step.id.kind == .instance
-                || (try? SavedEntry(line: line)).map { keySpace.hasHistory($0, isDeleted: step.outcome == .deleted) }
-                    == true
+                || [line, step.replacedLine].allSatisfy {
+                    (try? SavedEntry(line: $0)).map(keySpace.hasHistory) != false
+                }
             coverage.add(
                 step.id.kind, bytes: step.operation.lineBytes + step.replacedLine.count, hasHistory: hasHistory)
         }

@@ -13,8 +13,6 @@ struct RestoreRun {
     private let progress = ProgressLine()
     private var nextLogTime = ContinuousClock.now
     private(set) var plans: [RestorePlan]
-    /// Nil if the server runs an earlier release.
-    private var keySpace: KeySpace?
     /// The history entries, by the index of their plan. Each namespace has its own history.
     private var changes: [Int: UndoableChange] = [:]
 
@@ -36,7 +34,7 @@ struct RestoreRun {
         for index in plans.indices {
             let namespace = plans[index].namespace
             var keySpace: KeySpace?
-            defer { self.keySpace = keySpace }
+            defer { plans[index].keySpace = keySpace }
             try await client.download(namespace: namespace, opened: { keySpace = KeySpace($0) }) { line, isEntry in
                 guard isEntry else { return }
                 progress.show("comparing namespace \(namespace)")
@@ -50,15 +48,21 @@ struct RestoreRun {
 
     /// Reports what an undo will not cover, and makes the writes to each namespace one entry of its history.
     mutating func beginChanges(_ options: ClientOptions) async throws(UserError) {
+        let coverages: [UndoCoverage?] = plans.map { $0.coverage() }
+        // The namespaces share the history, so each entry must fit beside the others.
+        var total = UndoableChange.Size()
+        for size in coverages.compactMap(\.?.size) {
+            (total.changes, total.bytes) = (total.changes + size.changes, total.bytes + size.bytes)
+        }
         for (index, plan) in plans.enumerated() {
             let what: String = plans.count > 1 ? "restore of namespace \(plan.namespace)" : "restore"
-            let coverage: UndoCoverage? = keySpace.map(plan.coverage)
+            let coverage: UndoCoverage? = coverages[index]
             coverage?.warn(about: what)
             guard coverage.map({ $0.size.changes > 0 }) ?? (index == 0) else { continue }
             var selected: ClientOptions = options
             if plan.namespace != "default" || options.selectsTenant { selected.namespace = plan.namespace }
             changes[index] = try await UndoableChange(
-                coverage == nil ? "restore" : what, coverage?.size ?? .init(),
+                coverage == nil ? "restore" : what, total,
                 with: client.api.selecting(namespace: coverage == nil ? nil : selected.namespace),
                 arguments: selected.repeatedArguments)
         }

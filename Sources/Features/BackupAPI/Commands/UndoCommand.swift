@@ -61,11 +61,11 @@ struct UndoCommand: AsyncParsableCommand {
         let pool: APIClient = try client.api()
         try await pool.selectServer()
         var api: APIClient = Self.pinned(pool.http.current)
-        var reply: HTTPReply = try await api.http.send(.POST, path)
+        var reply: HTTPReply = try await api.post(path)
         for server in pool.http.clients where [404, 501].contains(reply.status) && server.server != pool.http.server {
             guard (try? await APIClient(http: ServerPool(server)).selectServer()) != nil else { continue }
             let other: APIClient = Self.pinned(server)
-            let theirs: HTTPReply = try await other.http.send(.POST, path)
+            let theirs: HTTPReply = try await other.post(path)
             if ![404, 501].contains(theirs.status) { (api, reply) = (other, theirs) }
         }
         let detail: String = reply.headers.first(name: "Error-Detail") ?? ""

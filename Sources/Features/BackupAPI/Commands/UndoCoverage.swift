@@ -6,6 +6,7 @@ import Settings
 struct UndoCoverage: Sendable {
     private(set) var size = UndoableChange.Size()
     private var uncovered: [EntryID.Kind: Int] = [:]
+    private var hasCheckResults: Bool = false
 
     /// - Parameter bytes: The size of the entry's lines before and after the change.
     mutating func add(_ kind: EntryID.Kind, bytes: Int, hasHistory: Bool) {
@@ -14,16 +15,19 @@ struct UndoCoverage: Sendable {
         size.bytes += bytes
     }
 
+    mutating func addCheckResults() { hasCheckResults = true }
+
     /// Names the changes that an undo will not revert.
     func warn(about what: String) {
-        let parts: [String] = uncovered.sorted { $0.key.noun < $1.key.noun }.map { kind, count in
+        var parts: [String] = uncovered.sorted { $0.key.noun < $1.key.noun }.map { kind, count in
             let noun: String = kind == .key ? "plain key" : kind.noun
             return "\(count) " + (count == 1 ? noun : kind == .directory ? "directories" : noun + "s")
         }
-        guard !parts.isEmpty else { return }
+        if hasCheckResults { parts.append("the results of Consul checks") }
+        guard let last = parts.popLast() else { return }
+        let list: String = parts.isEmpty ? last : parts.joined(separator: ", ") + " and " + last
         let notice = UserError(
-            what: what, why: "changes \(parts.joined(separator: " and ")), which an undo will not revert",
-            remedy: "only a backup has their previous state")
+            what: what, why: "changes \(list), which an undo will not revert", remedy: UndoableChange.remedy)
         StandardStreams.printError(notice.description)
     }
 }

@@ -4,36 +4,44 @@ import HTTPServer
 import NIOHTTP1
 import RegistryStore
 
-/// What a namespace's keys mean on a server, which reports it in the headers of an export or a backup.
+/// What a namespace's keys mean on a server, which reports it in a header of an export or a backup.
 struct KeySpace: Sendable {
-    private static let prefixHeader: String = "X-Regdns-Path-Prefix"
-    private static let sharedHeader: String = "X-Regdns-Shared-Keys"
+    private static let header: String = "X-Regdns-Key-Space"
 
-    /// The prefix of the keys that can be instances.
-    let prefix: [UInt8]
-    /// Whether other applications may own the keys outside the prefix, because the store is an etcd cluster.
-    let sharesOthers: Bool
+    /// The SkyDNS prefix, if other applications may own the keys outside it, because the store is an etcd cluster.
+    let ownPrefix: [UInt8]?
+    /// The directories whose keys can be instances.
+    let serviceDirectories: [[UInt8]]
 
     func add(to headers: inout HTTPFields) {
-        let encoded: [UInt8] = PercentText.encode(prefix) { PercentText.isUnreserved($0) || $0 == UInt8(ascii: "/") }
-        headers[HeaderName(Self.prefixHeader)] = String(decoding: encoded, as: UTF8.self)
-        if sharesOthers { headers[HeaderName(Self.sharedHeader)] = "true" }
+        let items: [(String, [UInt8])] =
+            serviceDirectories.map { ("services", $0) } + (ownPrefix.map { [("own", $0)] } ?? [])
+        let texts: [String] = items.map { name, path in
+            name + "=" + String(decoding: PercentText.encode(path, where: PercentText.isUnreserved), as: UTF8.self)
+        }
+        headers[HeaderName(Self.header)] = (["version=1"] + texts).joined(separator: "&")
     }
 
     /// Whether an entry may belong to another application.
     func shares(_ id: EntryID) -> Bool {
-        sharesOthers && (id.kind == .key || id.kind == .directory) && !id.name.starts(with: prefix)
-            && (id.kind == .directory ? id.name + [UInt8(ascii: "/")] != prefix : !id.isAPIKey)
+        guard let ownPrefix else { return false }
+        return switch id.kind {
+        case .key: !id.name.starts(with: ownPrefix) && StoredAPI.owner(ofKey: id.name) == nil
+        case .directory: !(id.name + [UInt8(ascii: "/")]).starts(with: ownPrefix)
+        default: false
+        }
     }
 
-    /// Whether the history records a write or a deletion of the entry.
-    func hasHistory(_ entry: SavedEntry, isDeleted: Bool = false) -> Bool {
+    /// Whether the history records the entry. A key must be an instance for that.
+    func hasHistory(_ entry: SavedEntry) -> Bool {
         switch entry.kind {
         case .instance, .drain, .policy, .record: return true
         case .definition, .directory: return false
-        case .apiRecord(let kind, _): return kind == .consulNode && isDeleted
+        case .apiRecord(let kind, _): return kind == .consulNode
         case .key(let key):
-            guard key.key.starts(with: prefix), let value = try? SkyDNSMessage.decode(key.value) else { return false }
+            guard let directory = serviceDirectories.first(where: key.key.starts), key.key.count > directory.count,
+                !key.key.starts(with: directory + "dns/".utf8), let value = try? SkyDNSMessage.decode(key.value)
+            else { return false }
             return value.instance != nil || value.host != .none || !value.text.isEmpty
         }
     }
@@ -42,13 +50,8 @@ struct KeySpace: Sendable {
 extension KeySpace {
     /// Returns nil for the response of an earlier release.
     init?(_ headers: HTTPHeaders) {
-        guard let text = headers.first(name: Self.prefixHeader) else { return nil }
-        self.init(
-            prefix: PercentText.decode(Array(text.utf8)[...]) { _ in },
-            sharesOthers: headers.contains(name: Self.sharedHeader))
+        guard let items = headers.first(name: Self.header).flatMap(URLText.queryItems) else { return nil }
+        func paths(_ name: String) -> [[UInt8]] { items.filter { $0.name == name }.map { Array($0.value.utf8) } }
+        self.init(ownPrefix: paths("own").first, serviceDirectories: paths("services"))
     }
-}
-
-extension EntryID {
-    fileprivate var isAPIKey: Bool { StoredAPI.owner(ofKey: name) != nil }
 }

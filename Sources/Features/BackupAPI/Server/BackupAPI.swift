@@ -106,7 +106,10 @@ struct BackupAPI: Sendable {
         var headers: HTTPFields = [.contentType: "application/x-ndjson"]
         headers[IncompleteHeader.gap] = gap?.name
         let isShared: Bool = registry.isMirror && !writer.takesSingleWrites && tenant == .default
-        KeySpace(prefix: registry.layout.prefixBytes, sharesOthers: isShared).add(to: &headers)
+        KeySpace(
+            ownPrefix: isShared ? registry.layout.prefixBytes : nil,
+            serviceDirectories: tenant.map(registry.layout.serviceDirectories) ?? []
+        ).add(to: &headers)
         return HTTPResponse(status: .ok, headers: headers, body: .stream(body))
     }
 

@@ -50,7 +50,8 @@ struct UndoAPI: Sendable {
             api: api, tenant: invocation.namespace, isLocalClient: invocation.call.isFromLocalProgram)
         let policies: [String: PolicyUndo] = try await PolicyUndo.all(
             in: steps, of: id, history, target.registry, tenant: target.tenant)
-        let writer = UndoWriter(target, undoing: id, steps: steps, policies: policies)
+        let skipsChanged: Bool = query["skip_changed"] == "true"
+        let writer = UndoWriter(target, undoing: id, steps: steps, policies: policies, skipsChanged: skipsChanged)
         var intents: [[Intent]] = []
         for index in steps.indices {
             let planned: (step: UndoStep, intents: [Intent]) = try writer.check(steps[index])
@@ -64,7 +65,7 @@ struct UndoAPI: Sendable {
         }
         let isDryRun: Bool = query["dry_run"] == "true"
         if !isDryRun {
-            if query["skip_changed"] != "true", let obstacle = Self.conflict(in: steps) ?? warnings.first {
+            if !skipsChanged, let obstacle = Self.conflict(in: steps) ?? warnings.first {
                 throw failure.with(detail: "\(obstacle), so nothing was undone")
             }
             WriteAuthor.current?.note = "undo of \(id)"

@@ -11,6 +11,7 @@ import RegistryStore
 /// Reverts the steps of a history entry, with the validation of a restore. Each write is conditional on what it read.
 struct UndoWriter: Sendable {
     static let failure: APIError = APIError(.conflict, "Failed to undo", detail: "")
+    private static let loopbackReason: String = "its loopback check can be restored only by 'regdns undo'"
     /// Concurrent writes share a disk sync or a round trip to the external store.
     private static let concurrency: Int = 32
 
@@ -18,13 +19,22 @@ struct UndoWriter: Sendable {
     private let id: HistoryID
     /// The keys of the entry's dynamic records.
     private let recordKeys: Set<[UInt8]>
+    /// The names of the entry's Consul nodes.
+    private let nodes: Set<String>
+    /// Whether an instance that only another node may restore is skipped instead of failing the request.
+    private let skipsChanged: Bool
     /// The policies that the entry changed, by service.
     private let policies: [String: PolicyUndo]
 
     private var registry: Registry { writer.registry }
     private var tenant: Namespace { writer.tenant }
 
-    init(_ writer: NamespaceWriter, undoing id: HistoryID, steps: [UndoStep], policies: [String: PolicyUndo]) {
+    init(
+        _ writer: NamespaceWriter, undoing id: HistoryID, steps: [UndoStep], policies: [String: PolicyUndo],
+        skipsChanged: Bool
+    ) {
+        self.skipsChanged = skipsChanged
+        nodes = Set(steps.filter { $0.state.kind == .node }.map(\.state.displayName))
         self.writer = writer
         self.policies = policies
         self.id = id
@@ -94,10 +104,15 @@ struct UndoWriter: Sendable {
                 return step.state.kind == .drain ? [] : planned.intents
             }
             guard result.status == .ok else { return result }
-            if step.state.kind == .node, let node = step.before?.document {
-                let warning: String? = try await writer.api.section(of: .consul)?
-                    .restoreRecord(node, isDryRun: false, isLocalClient: writer.isLocalClient, in: tenant)
-                return result.with(.ok, warning)
+            if step.state.kind == .node, let section = try writer.api.section(of: .consul) {
+                guard let node = step.before?.document else {
+                    try await section.pruneRecord(named: step.state.displayName, in: tenant)
+                    return result
+                }
+                return result.with(
+                    .ok,
+                    try await section.restoreRecord(
+                        node, isDryRun: false, isLocalClient: writer.isLocalClient, in: tenant))
             }
             if let drain = step.before?.drain {
                 try await writer.write(drain)
@@ -125,7 +140,11 @@ struct UndoWriter: Sendable {
         let entry: Entry? = step.state.registeredID == nil ? atKey ?? holder : holder ?? atKey
         let current: RecordedState? = entry.flatMap { RecordedState($0, lease: terms(of: $0)) }
         if Self.isSame(current, step.before) { return (step.with(.unchanged), []) }
-        guard Self.isSame(current, step.after), current != nil || entry.map(step.lastRecord.wrote) != false else {
+        // If the entry gave a permanent instance a lease, then its expiry is a part of what is undone.
+        let hasLapsed: Bool = entry == nil && step.after?.lease != nil && step.before?.lease == nil
+        let isAsLeft: Bool =
+            Self.isSame(current, step.after) && (current != nil || entry.map(step.lastRecord.wrote) != false)
+        guard isAsLeft || hasLapsed else {
             let reason: String = entry == nil ? "it has been deleted or has expired since" : "it has changed since"
             return (step.with(.conflict, reason), [])
         }
@@ -149,11 +168,15 @@ struct UndoWriter: Sendable {
                 .bytes(value), at: before.key, in: namespace, lease: shared ?? lease(of: before), over: entry)
         } else if let before = step.before {
             if let saved = before.registration, let instance = saved.instance,
-                let reason = try writer.section(of: instance)?.conflict(revertingTo: saved, in: tenant)
+                let reason = try writer.section(of: instance)?.conflict(revertingTo: saved, after: nodes, in: tenant)
             {
                 return (step.with(.conflict, reason), [])
             }
-            (intents, warning) = try putInstance(before, over: entry)
+            do throws(APIError) {
+                (intents, warning) = try putInstance(before, over: entry)
+            } catch  where skipsChanged && error.detail.contains(Self.loopbackReason) {
+                return (step.with(.conflict, error.detail), [])
+            }
         }
         try ScopedAccess.require { access throws(RegistryError) in try access.check(intents) }
         return (step.with(.ok, warning), intents)
@@ -207,7 +230,7 @@ struct UndoWriter: Sendable {
         switch restored {
         case .requiresNode(let node):
             let reason: String =
-                "its loopback check can be restored only by 'regdns undo' on \(node ?? "its node"), through 127.0.0.1"
+                "\(Self.loopbackReason) on \(node ?? "its node"), through 127.0.0.1"
             throw APIError(.forbidden, Self.failure.message, detail: "\(before.displayName): \(reason)")
         case .write(let registration, let others, let warning):
             // The etcd store moves an instance to its hidden key while it must not resolve.

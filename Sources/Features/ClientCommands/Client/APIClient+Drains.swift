@@ -37,9 +37,9 @@ extension ServiceDrain {
 }
 
 extension UndoableChange.Size {
-    /// The size of adding or removing the drains of instances.
-    init(drains ids: [String], of service: String, reasonBytes: Int) {
-        let bytes: Int = ids.reduce(0) { $0 + $1.utf8.count + service.utf8.count + reasonBytes + 64 }
-        self.init(changes: ids.count, bytes: bytes)
+    /// Adds the drain of an instance that is written, replaced or removed.
+    mutating func add(drainOf id: String, in service: String, reason: String) {
+        changes += 1
+        bytes += id.utf8.count + service.utf8.count + reason.utf8.count + 64
     }
 }

@@ -55,7 +55,13 @@ struct DrainCommand: AsyncParsableCommand {
         var drained: [String] = []
         var caches = CacheNotice()
         let (matches, reason): ([ServiceInstance], String) = (target.matches(among: instances), reason ?? "")
-        let size = UndoableChange.Size(drains: matches.map(\.id), of: target.service, reasonBytes: reason.utf8.count)
+        var size = UndoableChange.Size()
+        for instance in matches {
+            size.add(drainOf: instance.id, in: target.service, reason: reason)
+            if let old = instance.health?.drain {
+                size.add(drainOf: instance.id, in: target.service, reason: old.reason)
+            }
+        }
         try await target.change("drain", size, api, client) { api in
             for instance in matches where try await api.drain(instance, reason: reason, caches: &caches) {
                 drained.append(instance.id)

@@ -54,11 +54,10 @@ struct UndrainCommand: AsyncParsableCommand {
         var undrained: [String] = []
         // An explicit ID is always sent, because its drain may not have reached this node yet.
         let due: [String] = ids.filter { $0 == target.id || drained.contains(.instance($0)) }
-        let reasonBytes: Int = drains.map(\.reason.utf8.count).max() ?? 0
-        try await target.change(
-            "undrain", .init(drains: due, of: target.service, reasonBytes: reasonBytes), api, client
-        ) {
-            api in
+        let reasons = Dictionary(drains.map { ($0.target, $0.reason) }) { first, _ in first }
+        var size = UndoableChange.Size()
+        for id in due { size.add(drainOf: id, in: target.service, reason: reasons[.instance(id)] ?? "") }
+        try await target.change("undrain", size, api, client) { api in
             for id in due where try await api.undrain(.instance(id)) { undrained.append(id) }
             DrainReport.print("undrained", ids: undrained, of: target.service, client.format)
         }

@@ -20,6 +20,14 @@ package struct APIClient: Sendable {
         }
     }
 
+    /// Sends an idempotent `POST`, and returns the response whatever its status. Like `call`, it waits for a rate limit.
+    package func post(_ path: String, json body: [UInt8]? = nil) async throws(UserError) -> HTTPReply {
+        try await call { client throws(RegdnsError) in
+            let (reply, link) = try await client.servers.send(.POST, path, json: body)
+            return reply.status == 429 ? try link.accepted(reply) : reply
+        }
+    }
+
     /// Selects the first server that responds, for a `PinnedServer`.
     package func selectServer() async throws(UserError) { _ = try await http.send(.GET, "/api/v1/services/-") }
 

@@ -2,7 +2,6 @@ import Basics
 import HTTPClient
 import JSON
 import NIOHTTP1
-import RegistryClient
 import ServerRuntime
 package import Settings
 
@@ -24,6 +23,9 @@ package struct UndoableChange: Sendable {
         }
     }
 
+    /// What to do about a change that no undo reverts.
+    package static let remedy: String = "to go back, you need an earlier backup"
+
     /// A client whose requests belong to the entry.
     package let api: APIClient
     /// Nil if the requests make separate entries.
@@ -43,7 +45,7 @@ package struct UndoableChange: Sendable {
     {
         var fields: [(String, JSONValue)] = [("changes", .integer(size.changes)), ("bytes", .integer(size.bytes))]
         if let service = size.service { fields.append(("service_name", .string(service))) }
-        let reply: HTTPReply = try await Self.post("/api/v1/history", JSONValue.object(fields).serialized(), api)
+        let reply: HTTPReply = try await api.post("/api/v1/history", json: JSONValue.object(fields).serialized())
         let json: JSONValue? = try? api.document(reply)
         let ticket: String? = json?.member("ticket")?.stringValue
         (self.what, self.arguments, self.ticket) = (what, arguments, ticket)
@@ -53,7 +55,8 @@ package struct UndoableChange: Sendable {
         // The command's first write reports credentials that may not write.
         let mayWrite: Bool = reply.status != 401 && !reply.body.contains(text: "Permission denied")
         guard ticket == nil, mayWrite, !(isOlderServer && isOneRequest) else { return }
-        report("will not be undoable: \(isOlderServer ? "the server runs an earlier release" : Self.detail(of: reply))")
+        let reason: String = isOlderServer ? "the server runs an earlier release" : Self.detail(of: reply)
+        report("cannot be undone as a whole: \(reason)", remedy: Self.remedy)
     }
 
     /// Runs the writes, and offers to undo those that were made even if some fail.
@@ -75,15 +78,19 @@ package struct UndoableChange: Sendable {
         guard let id = isOlderServer ? requestEntry : id else { return }
         let reply: HTTPReply
         do {
-            reply = try await Self.post("/api/v1/history/\(id)/undo?dry_run=true", nil, api)
+            reply = try await api.post("/api/v1/history/\(id)/undo?dry_run=true")
         } catch {
             return report("may not be undoable: \(error.what) \(error.why)", remedy: "see 'regdns history'")
         }
-        // The history has no change of this command.
-        guard reply.status != 404 else { return }
+        let detail: String = Self.detail(of: reply)
+        // The command has changed nothing that an undo reverts.
+        guard reply.status != 404, !detail.hasPrefix("the entry has only") else { return }
+        if reply.status == 403, detail.contains("loopback check") {
+            return report("has the history ID \(id), but \(detail)", remedy: "add --skip-changed to undo the rest here")
+        }
         let result: JSONValue? = try? api.document(reply)
-        if let obstacle = result == nil ? Self.detail(of: reply) : result?.strings("warnings").first {
-            return report("cannot be undone as a whole: \(obstacle)", remedy: "see 'regdns history'")
+        if let obstacle = result == nil ? detail : result?.strings("warnings").first {
+            return report("turns out not to be undoable as a whole: \(obstacle)", remedy: "see 'regdns history'")
         }
         let hasConflicts: Bool = result?.elements("changes").contains { $0.text("status") == "conflict" } == true
         let command: [String] = ["regdns", "undo", id] + arguments + (hasConflicts ? ["--skip-changed"] : [])
@@ -91,19 +98,11 @@ package struct UndoableChange: Sendable {
         StandardStreams.printError(PlainText.oneLine("\(label): \(command.joined(separator: " "))"))
     }
 
-    private static func post(_ path: String, _ body: [UInt8]?, _ api: APIClient) async throws(UserError) -> HTTPReply {
-        try await api.call { client throws(RegdnsError) in
-            let (reply, link) = try await client.servers.send(.POST, path, json: body)
-            // `call` waits for a rate limit only if this throws.
-            return reply.status == 429 ? try link.accepted(reply) : reply
-        }
-    }
-
     private static func detail(of reply: HTTPReply) -> String {
         reply.headers.first(name: "Error-Detail") ?? "status \(reply.status)"
     }
 
-    private func report(_ why: String, remedy: String = "only a backup can revert it") {
+    private func report(_ why: String, remedy: String) {
         StandardStreams.printError(UserError(what: what, why: why, remedy: remedy).description)
     }
 }
