@@ -99,7 +99,8 @@ extension Registry {
             do throws(RegistryError) {
                 _ = try state.core.dryRun(intents, now: clock.now)
             } catch {
-                if case .limitExceeded = error { return error }
+                // The caller applies them in several batches.
+                if case .limitExceeded(let limit, _, _) = error, limit != "intents" { return error }
             }
             return nil
         }

@@ -39,7 +39,7 @@ struct ExportImportTests {
     }
 
     private func counts(_ summary: JSONValue) -> [Int64] {
-        RegistryImport.Outcome.allCases.map { summary.member($0.rawValue)?.int64Value ?? -1 }
+        ["new", "replaced", "renewed", "unchanged", "refused"].map { summary.member($0)?.int64Value ?? -1 }
     }
 
     @Test("Exporting, importing into an empty server and exporting again gives the same lines")
@@ -85,7 +85,7 @@ struct ExportImportTests {
             #""ttl":60"#, with: #""ttl":120"#)
         #expect(try await server.run("export").output == longer)
         let (never, _) = try await load(server, Self.whole, ["--lease", "never"])
-        #expect(never.errors == "")
+        #expect(never.errors.split(separator: "\n").map { $0.prefix(20) } == ["To undo: regdns undo"])
         #expect(try await !server.run("export").output.contains(#""ttl":"#))
         let wrong = try await load(server, Self.whole, ["--lease", "soon"]).outcome
         #expect(wrong.status == 2 && wrong.errors.contains("'soon' is not a valid lease"))

@@ -816,9 +816,9 @@ paths:
               description: What the requests will change
               additionalProperties: false
               properties:
-                changes: {type: integer, minimum: 0, maximum: 1099511627776, description: 'The number of instances, drains, policies and records'}
-                bytes: {type: integer, minimum: 0, maximum: 1125899906842624, description: 'Their size as JSON, before and after'}
-                service_name: {type: string, description: 'A service whose instances will be deleted'}
+                changes: {type: [integer, 'null'], minimum: 0, maximum: 1099511627776, description: 'The number of instances, drains, policies and records'}
+                bytes: {type: [integer, 'null'], minimum: 0, maximum: 1125899906842624, description: 'Their size as JSON, before and after'}
+                service_name: {type: [string, 'null'], description: 'A service whose instances will be deleted'}
               example: {changes: 20, bytes: 4000}
       responses:
         <<: *tenant

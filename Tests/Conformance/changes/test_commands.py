@@ -115,7 +115,7 @@ class Tags(ChangeTest):
         wait_for(lambda: len(node.addresses("web")) == 2, "the file is loaded")
         result = run(node, "set", "web", "--with-tag", "a", "--weight", 7)
         self.assertEqual((result.returncode, [instance["id"] for instance in json.loads(result.stdout)]), (1, ["zz"]))
-        self.assertRegex(result.stderr, r"^regdns: web/\S+: .*\n$")
+        self.assertRegex(result.stderr, r"^regdns: web/\S+: .*\nTo undo: .*\n$")
 
     def test_a_service_whose_name_has_a_slash(self):
         node = self.node

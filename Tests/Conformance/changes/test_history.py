@@ -112,7 +112,7 @@ class Recording(ChangeTest):
     def test_without_a_history_deletes_are_still_logged(self):
         node = self.server("--history-size", "off", persistent=True)
         node.register("web", "10.0.0.1:80")
-        self.assertEqual(run(node, "delete", "web").stderr, "")
+        self.assertRegex(run(node, "delete", "web").stderr, r"^regdns: delete: cannot be undone.*size off.*\n$")
         self.assertIn("--history-size off", run(node, "history").stderr)
         self.assertIn("The history is off", page(node, "/ui/changes"))
         wait_for(lambda: "instance deregistered" in node.log(), "the delete is logged")

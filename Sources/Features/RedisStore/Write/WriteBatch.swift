@@ -73,7 +73,10 @@ struct WriteBatch {
             let key = try Self.key(of: registration, in: namespace)
             let resolved = registry.resolvingHealth(of: registration, in: namespace)
             var write = lease == .keep ? try amend(resolved, in: namespace, lease) : try put(resolved, at: key, lease)
-            if let known = registry.entry(namespace: namespace, id: key.id), let old = registry.leaseInfo(of: known) {
+            // An edit retains the renewal time, and a mark after that time would make its expiry look like a delete.
+            if lease != .keep, let known = registry.entry(namespace: namespace, id: key.id),
+                let old = registry.leaseInfo(of: known)
+            {
                 write.needsMark = known.registration != resolved || write.expiry != old.lengthMilliseconds
             }
             // The checks inherit the stored results, which the mirror may not show yet.
