@@ -12,6 +12,7 @@ extension ChangeHistory {
     func begin(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let failure = APIError(.badRequest, "Failed to begin a history entry", detail: "body: expected an object")
         let store: HistoryStore = try requireStore()
+        guard (try? JSONValue.parse(invocation.call.body, maxValues: 16)) != .null else { throw failure }
         let body = try JSONMembers(parsing: invocation.call.body, failure: failure)
         if let other = body.fields(otherThan: ["changes", "bytes", "service_name"]).first {
             throw body.mismatch(other.name, other.value, expected: "only changes, bytes and service_name")

@@ -73,7 +73,7 @@ struct WriteBatch {
             let key = try Self.key(of: registration, in: namespace)
             let resolved = registry.resolvingHealth(of: registration, in: namespace)
             var write = lease == .keep ? try amend(resolved, in: namespace, lease) : try put(resolved, at: key, lease)
-            // An edit retains the renewal time, and a mark after that time would make its expiry look like a delete.
+            // An edit barely advances the registration time, and a later mark would be evidence of a delete.
             if lease != .keep, let known = registry.entry(namespace: namespace, id: key.id),
                 let old = registry.leaseInfo(of: known)
             {
