@@ -20,7 +20,7 @@ package struct APIClient: Sendable {
         }
     }
 
-    /// Sends an idempotent `POST`, and returns the response whatever its status. Like `call`, it waits for a rate limit.
+    /// Sends an idempotent `POST`, and returns a response of any status. Like `call`, it waits for a rate limit.
     package func post(_ path: String, json body: [UInt8]? = nil) async throws(UserError) -> HTTPReply {
         try await call { client throws(RegdnsError) in
             let (reply, link) = try await client.servers.send(.POST, path, json: body)
