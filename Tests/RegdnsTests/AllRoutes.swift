@@ -64,7 +64,7 @@ enum AllRoutes {
         backups.addRoutes(to: &table)
         let history = ChangeHistory(
             of: registry, limits: HistoryLimits(directory: nil, maxBytes: 1 << 20, memoryBytes: 16 << 20), clock: clock,
-            logger: logger)
+            logger: logger, ticketKey: .shared)
         history.addRoutes(to: &table)
         UndoAPI(api: backups, history: history).addRoutes(to: &table)
         SSDPAPI(list: try SSDPURNList(file: nil, registry: registry), registry: registry, writer: writer)

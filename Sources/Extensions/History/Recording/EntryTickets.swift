@@ -7,7 +7,7 @@ import RegistryStore
 struct EntryTickets: Sendable {
     static let lifetimeMilliseconds: Int64 = 3_600_000
 
-    private let key = KeyedHash.Key(low: .random(in: 0...UInt64.max), high: .random(in: 0...UInt64.max))
+    let key: KeyedHash.Key
 
     func ticket(for id: HistoryID, in namespace: Namespace) -> String {
         var hash = KeyedHash(key)

@@ -26,7 +26,7 @@ final class HistoryRecorder: ChangeRecorder {
 
     private static let maxHostDrains: Int = 64
 
-    let tickets = EntryTickets()
+    let tickets: EntryTickets
     /// Nil if the history is off.
     private let store: HistoryStore?
     private let log: AuditLog
@@ -36,7 +36,8 @@ final class HistoryRecorder: ChangeRecorder {
     private let clock: RegistryClock
     private let state: Mutex<State>
 
-    init(of registry: Registry, store: HistoryStore?, log: AuditLog, clock: RegistryClock) {
+    init(of registry: Registry, store: HistoryStore?, log: AuditLog, clock: RegistryClock, tickets: EntryTickets) {
+        self.tickets = tickets
         self.store = store
         self.log = log
         self.clock = clock

@@ -20,9 +20,12 @@ package final class ChangeHistory: Service, ServerPart {
 
     /// Starts recording.
     ///
-    /// - Parameter limits: Nil if changes are only logged.
+    /// - Parameters:
+    ///   - limits: Nil if changes are only logged.
+    ///   - ticketKey: A secret of this process, with which it recognizes its tickets.
     package init(
         of registry: Registry, limits: HistoryLimits?, clock: RegistryClock, logger: Logger,
+        ticketKey: KeyedHash.Key = .init(low: .random(in: 0...UInt64.max), high: .random(in: 0...UInt64.max)),
         peers: @escaping @Sendable () async -> [ClusterPeer] = { [] }
     ) {
         self.registry = registry
@@ -33,7 +36,7 @@ package final class ChangeHistory: Service, ServerPart {
         }
         log = AuditLog(logger: logger)
         recorder = HistoryRecorder(
-            of: registry, store: store, log: log, clock: clock)
+            of: registry, store: store, log: log, clock: clock, tickets: EntryTickets(key: ticketKey))
         registry.addRecorder(recorder)
     }
 
