@@ -134,6 +134,8 @@ class Cases:
         # If no registration overwrites another, each finds one more holder until the limit is reached.
         counts = sorted(len(response["holders"]) for response in responses)
         self.assertEqual(counts, [min(2 + n, MAX_HOLDERS) for n in range(COUNT)])
+        # The other node may have made the last write. An edit returns only once this node has caught up with it.
+        self.first.call("PATCH", self.path, {"tags": ["joined"]})
         batch = {"ids": [self.id] * (COUNT + 1), "holders": ["first", *names]}
         self.assertEqual(self.first.call("POST", "/api/v1/heartbeats", batch)["renewed"], MAX_HOLDERS)
 
