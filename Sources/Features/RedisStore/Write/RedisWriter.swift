@@ -227,6 +227,9 @@ struct RedisWriter: Sendable {
     func renew(_ key: RedisKey) async throws(RegistryError) {
         counters.renewals.count()
         do throws(RegistryError) {
+            if registry.entry(namespace: key.namespace, id: key.id)?.isEditedByHeartbeats == true {
+                return try await rewriteWatching(key)
+            }
             try await rewrite(key)
         } catch  where error.isOutOfMemory {
             guard try await extendLease(ofInstance: key) else { throw error }
@@ -242,14 +245,7 @@ struct RedisWriter: Sendable {
         guard var wanted = found.value else { throw notFound(found, serial) }
         var (remaining, expected) = (found.remaining, wanted)
         for _ in 0..<Self.maxAttempts {
-            let now = clock.unixMilliseconds()
-            // A value that is not a valid instance cannot be renewed, as in Amalgam8.
-            guard let instance = try? StoredInstance(wanted, id: key.id, address: address),
-                let renewed = StoredInstance.renewed(wanted, at: now)
-            else { throw .notFound(key: key.bytes) }
-            // An instance that was deliberately taken out of service does not expire.
-            let isSuspended = instance.isOutOfService && remaining == nil
-            let expiry = isSuspended || instance.leaseMilliseconds == 0 ? nil : instance.leaseMilliseconds
+            let (renewed, expiry) = try renewal(of: wanted, at: key, remaining: remaining)
             let write = WriteBatch.Write(key: key, value: renewed, expiry: expiry, condition: .exists)
             let (values, serial) = try await transact(
                 [RESPCommand("GET", [key.bytes]), RESPCommand("PTTL", [key.bytes]), write.command], over: connection)
@@ -271,10 +267,46 @@ struct RedisWriter: Sendable {
         throw .contended
     }
 
+    /// Unlike `rewrite`, this never puts an old value back for a moment, on which a concurrent edit could build.
+    private func rewriteWatching(_ key: RedisKey) async throws(RegistryError) {
+        let connection: RESPConnection = try await connection()
+        for _ in 0..<Self.maxAttempts {
+            let isCommitted = try await watcher.transact(watching: [key], beside: connection) {
+                () throws(RegistryError) in
+                let (found, serial) = try await fetch(at: key, over: connection)
+                guard let value = found.value else { throw notFound(found, serial) }
+                let (renewed, expiry) = try renewal(of: value, at: key, remaining: found.remaining)
+                return [WriteBatch.Write(key: key, value: renewed, expiry: expiry, condition: .exists).command]
+            }
+            if isCommitted { return try await read(key) }
+            counters.abortedWrites.count()
+        }
+        throw .contended
+    }
+
+    private func renewal(
+        of value: [UInt8], at key: RedisKey, remaining: Int64?
+    ) throws(RegistryError) -> (value: [UInt8], expiry: Int64?) {
+        // A value that is not a valid instance cannot be renewed, as in Amalgam8.
+        guard let instance = try? StoredInstance(value, id: key.id, address: address),
+            let renewed = StoredInstance.renewed(value, at: clock.unixMilliseconds())
+        else { throw .notFound(key: key.bytes) }
+        // An instance that was deliberately taken out of service does not expire.
+        let isSuspended: Bool = instance.isOutOfService && remaining == nil
+        return (renewed, isSuspended || instance.leaseMilliseconds == 0 ? nil : instance.leaseMilliseconds)
+    }
+
     /// Removes a key that Redis no longer has from the mirror, and returns the error to throw.
     private func notFound(_ reading: InstanceTable.Reading, _ serial: UInt64) -> RegistryError {
         table.take([reading], serial: serial)
         return .notFound(key: reading.key)
+    }
+}
+
+extension Entry {
+    /// Whether several clients renew the instance, and edit it when they do.
+    fileprivate var isEditedByHeartbeats: Bool {
+        health?.checks.contains { !$0.isActive } == true || (instance?.holders.count ?? 0) > 1
     }
 }
 
