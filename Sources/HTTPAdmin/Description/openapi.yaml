@@ -1,5 +1,6 @@
 # The OpenAPI description of the HTTP API. scripts/describe-api.py embeds it in the binary and generates
 # docs/reference/http-api-routes.md from it. Top-level x- keys only hold YAML anchors and are removed from both.
+# scripts/describe-catalog.py generates deploy/catalog.schema.json from the schema CatalogFile.
 openapi: 3.1.0
 info:
   title: regdns
@@ -21,7 +22,7 @@ tags:
   - {name: records, description: 'DNS records from dynamic updates (RFC 2136)'}
   - {name: lookup, description: 'Resolve a name and explain the result'}
   - {name: definitions, description: 'Per-service documents that exist independently of instances'}
-  - {name: transfer, description: 'Export and import everything in a namespace'}
+  - {name: transfer, description: 'Export and import everything in a namespace, and apply catalog files'}
   - {name: history, description: 'Who changed what, and undoing a change'}
   - {name: revocations, description: 'Revoked client tokens'}
   - {name: operations, description: 'Liveness, readiness, status and metrics'}
@@ -712,6 +713,33 @@ paths:
         '403': {$ref: '#/components/responses/Full'}
         '409': {$ref: '#/components/responses/Conflict'}
         '410': {$ref: '#/components/responses/Gone'}
+  /api/v1/apply:
+    post:
+      operationId: Apply
+      tags: [transfer]
+      summary: Create, change and prune the entries of catalog files
+      description: >-
+        regdns apply uses this route. The body may have up to 256 items in all its lists together, and up to 4 MiB. An
+        invalid item, an unknown field or an unknown parameter returns 400, and nothing is written. Otherwise each item
+        is applied separately and has its own result. The instances are permanent.
+      parameters:
+        - {name: dry_run, in: query, description: 'Whether to only report what would happen. A read-only token is then sufficient', schema: {type: string, enum: ['true', 'false']}}
+        - {name: managed_by, in: query, description: 'The owner to record for each instance and policy. Required for prune', schema: {type: string, pattern: '^[A-Za-z0-9._/-]{1,64}$'}, example: team-db}
+        - {name: take_over, in: query, description: 'Whether to change or adopt the entries that a client, a source or another owner wrote', schema: {type: string, enum: ['true', 'false']}}
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/ApplyRequest'}}}
+      responses:
+        <<: *tenant
+        '200':
+          description: 'One result for each item, in the order instances, policies, prune.instances, prune.policies'
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [results]
+                properties: {results: {type: array, items: {$ref: '#/components/schemas/ApplyResult'}}}
   /api/v1/backup:
     get:
       operationId: Backup
@@ -1435,7 +1463,7 @@ components:
           type: [string, 'null']
           pattern: '^([Uu][Pp]|[Ss][Tt][Aa][Rr][Tt][Ii][Nn][Gg]|[Oo][Uu][Tt]_[Oo][Ff]_[Ss][Ee][Rr][Vv][Ii][Cc][Ee])?$'
           description: 'UP (the default), STARTING or OUT_OF_SERVICE. Only UP instances resolve'
-        tags: {type: [array, 'null'], items: {type: [string, 'null']}, description: 'Tags, which can be used in DNS names and as filters. The whole instance may have 64 KiB'}
+        tags: &tags {type: [array, 'null'], items: {type: [string, 'null']}, description: 'Tags, which can be used in DNS names and as filters. The whole instance may have 64 KiB'}
         metadata: {description: 'Any JSON value of up to 1,024 bytes'}
         lease:
           anyOf: [{type: [integer, 'null'], minimum: 0, maximum: 4294967295}, {enum: [never, '']}, {type: string, pattern: '^(0|([0-9]{1,4}[smh]){1,3})$'}, {type: [object, array, boolean]}]
@@ -1445,9 +1473,9 @@ components:
         zero_priority: {description: 'true makes a priority of 1 count as exactly 0. A value that is not a Boolean is ignored with a warning'}
         zero_weight: {description: 'true makes a weight of 1 count as exactly 0. A value that is not a Boolean is ignored with a warning'}
         locality: {description: 'REGION/ZONE, or a zone in the region of the node. Any other value is ignored with a warning'}
-        text: {type: [string, 'null'], maxLength: 1024, description: 'Content of the TXT record'}
-        ttl_answer: {type: [integer, 'null'], minimum: 0, maximum: 2147483647, description: 'DNS TTL in seconds; 0 selects the server default'}
-        checks: {type: [array, 'null'], maxItems: 16, items: {$ref: '#/components/schemas/Check'}, description: 'Health checks. The instance resolves only after each has passed'}
+        text: &text {type: [string, 'null'], maxLength: 1024, description: 'Content of the TXT record'}
+        ttl_answer: &ttl-answer {type: [integer, 'null'], minimum: 0, maximum: 2147483647, description: 'DNS TTL in seconds; 0 selects the server default'}
+        checks: &checks {type: [array, 'null'], maxItems: 16, items: {$ref: '#/components/schemas/Check'}, description: 'Health checks. The instance resolves only after each has passed'}
       example: {service_name: web, endpoint: {type: http, value: '10.0.0.7:8001'}, ttl: 60}
     HistoryPage:
       type: object
@@ -1517,10 +1545,10 @@ components:
       additionalProperties: false
       minProperties: 1
       properties:
-        weight: {type: [integer, 'null'], minimum: 0, maximum: 65535, description: 'SRV weight; 0 means 0'}
-        priority: {type: [integer, 'null'], minimum: 0, maximum: 65535, description: 'SRV priority; 0 means 0'}
+        weight: &exact-weight {type: [integer, 'null'], minimum: 0, maximum: 65535, description: 'SRV weight; 0 means 0'}
+        priority: &exact-priority {type: [integer, 'null'], minimum: 0, maximum: 65535, description: 'SRV priority; 0 means 0'}
         tags: {type: [array, 'null'], items: {type: [string, 'null']}, description: 'Replaces all tags'}
-        locality: {type: [string, 'null'], pattern: '^([A-Za-z0-9._-]{1,63}/)?[A-Za-z0-9._-]{0,63}$', description: 'REGION/ZONE, or a zone in the region of the node'}
+        locality: &locality {type: [string, 'null'], pattern: '^([A-Za-z0-9._-]{1,63}/)?[A-Za-z0-9._-]{0,63}$', description: 'REGION/ZONE, or a zone in the region of the node'}
         ttl_answer: {type: [integer, 'null'], minimum: 0, maximum: 2147483647, description: 'DNS TTL in seconds; 0 selects the default'}
       example: {weight: 0}
     Registration:
@@ -1529,7 +1557,7 @@ components:
       required: [service_name, endpoint]
       properties:
         <<: *registered
-        instance_id: {type: [string, 'null'], maxLength: 255, description: 'Instance ID; derived from the service name and endpoint if absent'}
+        instance_id: &instance-id {type: [string, 'null'], maxLength: 255, description: 'Instance ID; derived from the service name and endpoint if absent'}
         holder: {type: [string, 'null'], pattern: '^[A-Za-z0-9-]{0,64}$', description: 'A unique name of the client, which it repeats in heartbeats and when it deregisters'}
         replace: {type: [boolean, 'null'], description: 'Whether to replace an instance that has this ID and another service or endpoint. The default is true'}
       example:
@@ -1593,6 +1621,7 @@ components:
         ttl_answer: {type: integer}
         key: {type: string, description: 'The key of the instance in the etcd API'}
         source: {type: string, description: 'The API or source that registered the instance; returned only if requested in fields'}
+        managed_by: &managed-by {type: string, description: 'Present if regdns apply owns the entry: the name from --managed-by, or empty without one'}
         dns: {type: boolean, description: 'Whether the instance resolves'}
         standby: {type: boolean, description: 'Present with dns while failover or site failover omits the instance from the responses for its service'}
         share: {type: number, description: 'Present with dns under a routing policy: the fraction of the A or AAAA responses for its service that have the instance first'}
@@ -1606,7 +1635,7 @@ components:
       additionalProperties: false
       required: [type]
       properties:
-        type: {enum: [http, https, tcp, grpc, ttl]}
+        type: {enum: [http, https, tcp, grpc, ttl], description: 'The protocol of the probe, or ttl for a check that the instance reports itself'}
         id: {type: [string, 'null'], minLength: 1, maxLength: 128, description: 'Unique within the instance. The default is the type: http, then http-2'}
         host: {type: [string, 'null'], minLength: 1, maxLength: 253, description: "The host to probe. The default is the instance's; others need --check-targets"}
         port: {type: [integer, 'null'], minimum: 1, maximum: 65535, description: "The port to probe. The default is the instance's"}
@@ -1692,20 +1721,120 @@ components:
       additionalProperties: false
       properties:
         service: {type: [string, 'null'], description: 'The service name in lower case. In a request it is optional and must match the path'}
-        site_failover:
+        site_failover: &site-failover
           type: [array, 'null']
           maxItems: 16
           items: {type: string, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$', not: {enum: [any, 'off']}}
           description: 'The sites to try, in order, for a name that has no healthy local instance or is failing open. Only for the default namespace'
-        fail_open: {type: [integer, 'null'], minimum: 1, maximum: 100, description: 'Ignore failed checks while fewer than this percentage of the instances are healthy'}
-        failover: {type: [boolean, 'null'], description: 'Return only the best priority that has a healthy instance'}
-        prefer_local: {type: [boolean, 'null'], description: 'Return the instances in the zone of the client, else in its region, else all'}
-        min_local: {type: [integer, 'null'], minimum: 1, maximum: 100, description: 'Look beyond a zone or region while fewer than this percentage of its instances are healthy'}
-        weighted: {type: [boolean, 'null'], description: 'Order A and AAAA records by weight'}
-        max_answers: {type: [integer, 'null'], minimum: 1, maximum: 1000, description: 'The most addresses in a response'}
+        fail_open: &fail-open {type: [integer, 'null'], minimum: 1, maximum: 100, description: 'Ignore failed checks while fewer than this percentage of the instances are healthy'}
+        failover: &failover {type: [boolean, 'null'], description: 'Return only the best priority that has a healthy instance'}
+        prefer_local: &prefer-local {type: [boolean, 'null'], description: 'Return the instances in the zone of the client, else in its region, else all'}
+        min_local: &min-local {type: [integer, 'null'], minimum: 1, maximum: 100, description: 'Look beyond a zone or region while fewer than this percentage of its instances are healthy'}
+        weighted: &weighted {type: [boolean, 'null'], description: 'Order A and AAAA records by weight'}
+        max_answers: &max-answers {type: [integer, 'null'], minimum: 1, maximum: 1000, description: 'The most addresses in a response'}
+        managed_by: {<<: *managed-by, readOnly: true}
         failover_site: {type: string, readOnly: true, description: 'With explain=true, the site that the service has failed over to on this node'}
         warnings: {type: array, items: {type: string}, readOnly: true, description: 'With explain=true, why the policy cannot work on this node'}
       example: {weighted: true, max_answers: 2}
+    CatalogFile:
+      type: object
+      description: The instances and routing policies in a YAML or JSON file for regdns apply
+      additionalProperties: false
+      properties:
+        instances: &catalog-instances {type: [array, 'null'], items: {$ref: '#/components/schemas/CatalogInstance'}, description: 'Permanent instances. No two may have the same ID'}
+        policies: &catalog-policies {type: [array, 'null'], items: {$ref: '#/components/schemas/CatalogPolicy'}, description: 'Routing policies, at most one for each service'}
+      anyOf: [{required: [instances]}, {required: [policies]}]
+    CatalogInstance:
+      type: object
+      description: A permanent instance in a catalog file
+      additionalProperties: false
+      required: [service_name, endpoint]
+      properties:
+        service_name: {type: string, minLength: 1, description: 'Service name'}
+        endpoint:
+          description: 'The address of the instance. A string is HOST:PORT, which has the type tcp, or an http or https URL'
+          anyOf:
+            - &address
+              type: string
+              pattern: '^([A-Za-z-][A-Za-z0-9+.-]*://[\s\S]+|([A-Za-z0-9._-]+|\[[0-9A-Fa-f:.]+\])(:[0-9]+)?|[0-9A-Fa-f.]*:[0-9A-Fa-f.]*:[0-9A-Fa-f:.]*)$'
+              description: 'HOST:PORT, a host or a URL'
+            - $ref: '#/components/schemas/CatalogEndpoint'
+        instance_id: *instance-id
+        status:
+          type: [string, 'null']
+          pattern: '^([Uu][Pp]|[Ss][Tt][Aa][Rr][Tt][Ii][Nn][Gg]|[Oo][Uu][Tt]_[Oo][Ff]_[Ss][Ee][Rr][Vv][Ii][Cc][Ee]|[Dd][Oo][Ww][Nn])?$'
+          examples: [UP, STARTING, OUT_OF_SERVICE, DOWN]
+          description: 'UP (the default), STARTING, OUT_OF_SERVICE or DOWN. Only UP instances resolve'
+        tags: {<<: *tags, items: {type: string}}
+        metadata: {description: 'Any JSON value'}
+        priority: *exact-priority
+        weight: *exact-weight
+        locality: *locality
+        text: *text
+        ttl_answer: *ttl-answer
+        checks: *checks
+        lease: {type: [string, 'null'], pattern: '^never$', examples: [never], description: 'Only never is allowed, because the instance is always permanent'}
+    CatalogEndpoint:
+      type: object
+      description: An endpoint with an explicit type
+      additionalProperties: false
+      required: [value]
+      properties:
+        type: {type: [string, 'null'], examples: [tcp, udp, http, https, user], description: 'tcp (the default), udp, http, https, user or any other word'}
+        value: {type: string, minLength: 1, description: 'HOST:PORT, a host or a URL. With the type user, any text'}
+      anyOf:
+        - properties: {value: *address}
+        - {required: [type], properties: {type: {const: user}}}
+    CatalogPolicy:
+      type: object
+      description: The routing policy of a service in a catalog file
+      additionalProperties: false
+      required: [service]
+      properties:
+        service: {type: string, minLength: 1, maxLength: 128, description: 'Service name, in any case'}
+        site_failover: *site-failover
+        fail_open: *fail-open
+        failover: *failover
+        prefer_local: *prefer-local
+        min_local: *min-local
+        weighted: *weighted
+        max_answers: *max-answers
+    ApplyRequest:
+      type: object
+      description: A batch of the entries of catalog files, and of the entries to delete
+      additionalProperties: false
+      properties:
+        instances: {<<: *catalog-instances, maxItems: 256}
+        policies: {<<: *catalog-policies, maxItems: 256}
+        prune:
+          type: [object, 'null']
+          description: 'The entries to delete, if managed_by owns them'
+          additionalProperties: false
+          properties:
+            instances: {type: [array, 'null'], maxItems: 256, items: {type: [string, 'null']}, description: 'Instance IDs'}
+            policies: {type: [array, 'null'], maxItems: 256, items: {type: [string, 'null']}, description: 'Service names'}
+      example:
+        instances: [{service_name: db, endpoint: '10.0.0.1:5432', priority: 10}]
+        policies: [{service: db, failover: true}]
+    ApplyResult:
+      type: object
+      description: What happened to one item of the request or, in a dry run, what would happen
+      additionalProperties: false
+      required: [action]
+      properties:
+        action: {enum: [create, change, delete, unchanged, refused], description: 'The outcome'}
+        reason: {type: string, description: 'Why the item was refused'}
+        fields:
+          type: array
+          description: 'The fields that differ; present only for change. Header values and bodies of checks are never included'
+          items:
+            type: object
+            additionalProperties: false
+            required: [name, before, after]
+            properties:
+              name: {type: string, description: 'The field, such as weight or checks.tcp.interval'}
+              before: {description: 'The value in the registry; null if it is not set'}
+              after: {description: 'The value in the request; null if it is not set'}
     DynamicRecord:
       type: object
       description: 'A DNS record from a dynamic update'

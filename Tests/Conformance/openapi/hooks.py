@@ -1,4 +1,6 @@
 """Adjusts generated request bodies for the rules that a schema cannot express."""
+import copy
+
 import schemathesis
 
 
@@ -36,6 +38,46 @@ def before_call(context, case, kwargs):
     # The service in a policy must match the path.
     if isinstance(body, dict) and case.path.startswith("/api/v1/policies/") and isinstance(body.get("service"), str):
         case.body = {name: value for name, value in body.items() if name != "service"}
+    if isinstance(body, dict) and case.path == "/api/v1/apply":
+        adjust_apply(case)
+
+
+def adjust_apply(case):
+    """Removes the probes from every batch, and makes a valid batch follow the rules that involve several fields."""
+    is_valid = case.meta.generation.mode.is_positive
+    body = case.body = copy.deepcopy(case.body)
+    instances = body.get("instances")
+    for instance in instances if isinstance(instances, list) else []:
+        if not isinstance(instance, dict):
+            continue
+        if isinstance(instance.get("checks"), list):
+            instance["checks"] = without_probes(instance["checks"], is_valid)
+        # The server also reads an integer in quotes.
+        for name in ("priority", "weight", "ttl_answer"):
+            if isinstance(instance.get(name), str):
+                instance[name] += "x"
+    if not is_valid:
+        return
+    # The pattern of an address is only approximate, and no two entries may have the same ID or service.
+    for index, instance in enumerate(instances or []):
+        endpoint, address = instance["endpoint"], "10.0.0.1:%d" % (index + 1)
+        if isinstance(endpoint, str):
+            instance["endpoint"] = address
+        elif endpoint.get("type") != "user":
+            endpoint["value"] = address
+        instance["instance_id"] = "%d-%s" % (index, (instance.get("instance_id") or "")[:250])
+    for index, policy in enumerate(body.get("policies") or []):
+        policy["service"] = "%d-%s" % (index, policy["service"][:120])
+    if prune := body.get("prune"):
+        for name in prune:
+            prune[name] = prune[name] and ["old-%d" % index for index in range(len(prune[name]))]
+        case.query = {"managed_by": "generated", **(case.query or {})}
+    room = 256
+    for owner in (body, body.get("prune") or {}):
+        for name in ("instances", "policies"):
+            if owner.get(name):
+                owner[name] = owner[name][:room]
+                room -= len(owner[name])
 
 
 def without_probes(checks, is_valid):
