@@ -26,7 +26,7 @@ one() { start_lane "$1" scripts/check.sh --one "$1" "$lane_counts/$1" "${@:2}"; 
 start_lane lint scripts/lint.sh "$lane_counts/lint"
 one format scripts/swift-format.sh lint --strict
 one links .venv/bin/python -B Tests/Manual/run.py --links-only
-one generated scripts/generate.sh --check api alerts protobuf
+one generated scripts/generate.sh --check api catalog alerts protobuf
 # The tidy tests use the same directory as `make test`, which needs the same packages.
 start_lane tidy env FILTER= "INCREMENTAL=${INCREMENTAL:-0}" scripts/unit.sh Tidy "$lane_counts/tidy"
 finish_lanes "$lane_counts/total"

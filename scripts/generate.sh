@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # generate.sh [--check] [PART…]: writes the generated files, or with --check fails if one is stale. The parts, in the
-# default order, are api, alerts, protobuf and program, which uses $REGDNS or a fresh build.
+# default order, are api, catalog, alerts, protobuf and program, which uses $REGDNS or a fresh build.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 check=()
@@ -8,7 +8,7 @@ if [ "${1:-}" = --check ]; then
     check=(--check)
     shift
 fi
-[ $# -gt 0 ] || set -- api alerts protobuf program
+[ $# -gt 0 ] || set -- api catalog alerts protobuf program
 scripts/install-python.sh scripts/requirements.txt
 python=(.venv/bin/python -B)
 
@@ -34,10 +34,13 @@ generate_program() {
 status=0
 for part in "$@"; do
     case $part in
-        api | alerts) "${python[@]}" "scripts/describe-$part.py" "${check[@]}" ;;
+        api | catalog | alerts) "${python[@]}" "scripts/describe-$part.py" "${check[@]}" ;;
         protobuf) generate_protobuf ;;
         program) generate_program ;;
-        *) echo "regdns: generate.sh: unknown part '$part'; the parts are api, alerts, protobuf and program" >&2 && exit 2 ;;
+        *)
+            echo "regdns: generate.sh: unknown part '$part'; the parts are api, catalog, alerts, protobuf and program" >&2
+            exit 2
+            ;;
     esac || { echo "FAIL generated files: $part" && status=1; }
 done
 exit "$status"

@@ -24,7 +24,7 @@ for unit in packaging/systemd/*; do
     sed "s,@BINDIR@,$prefix/bin," "$unit" >"$to/lib/systemd/system/${unit##*/}"
 done
 install --mode=644 packaging/sysusers.conf "$to/lib/sysusers.d/regdns.conf"
-install --mode=644 packaging/resolvers/* "$to/share/regdns"
+install --mode=644 packaging/resolvers/* deploy/catalog.schema.json "$to/share/regdns"
 install --mode=644 README.md CHANGELOG.md SECURITY.md "$to/share/doc/regdns"
 (cd docs && find . -type f -exec install -D --mode=644 {} "$to/share/doc/regdns/docs/{}" \;)
 

@@ -61,6 +61,7 @@ check 'a prerelease is older than its release' prerelease_sorts_first
 check 'the package can be unpacked' dpkg-deb --extract "$package" "$root"
 check 'all programs and files are there' are_there \
     usr/bin/{regdns,a8registry,registrator,registry,registry-cli,registry-service} etc/regdns/regdns.yaml usr/share/doc/regdns/copyright usr/share/man/man1/{regdns,registrator}.1.gz
+check 'the schema of catalog files is there' cmp deploy/catalog.schema.json "$root/usr/share/regdns/catalog.schema.json"
 mapfile -t verbs < <("$binary" --help | sed -n 's/^  \([a-z][a-z-]*\)  .*/regdns \1/p')
 mapfile -t settings < <("$binary" check-config --output json | grep -o '"name":"[^"]*"' | cut -d '"' -f 4)
 check 'regdns(1) has every verb' page_names man1/regdns.1.gz "${verbs[@]}"
