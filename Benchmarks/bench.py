@@ -15,6 +15,7 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 from harness import load  # noqa: E402
 from harness.alternatives import alternatives  # noqa: E402
+from harness.apply import apply  # noqa: E402
 from harness.cachemiss import cachemiss  # noqa: E402
 from harness.checks import checks  # noqa: E402
 from harness.churn import churn  # noqa: E402
@@ -54,7 +55,7 @@ from harness.zones import zones  # noqa: E402
 ROOT = Path(__file__).resolve().parent.parent
 SECTIONS = {section.__name__: section for section in (
     alternatives, names, service, policy, locality, sites, missing, tcp, forward, cachemiss, outage, encrypted, hosts,
-    dnssec, transfer, churn, heartbeats, etcd, writes, history,
+    dnssec, transfer, churn, heartbeats, etcd, writes, history, apply,
     eureka, discovery, fleet, memory, restart, fresh, zones, checks, growth, gossip,
     xdp, kubernetes)}
 WORKLOADS = {"discovery": DISCOVERY_WORKLOADS, "fleet": FLEET_WORKLOADS}
