@@ -1,3 +1,4 @@
+import JSON
 import Metrics
 import RegdnsTestKit
 import RegistryStore
@@ -93,6 +94,27 @@ import Testing
             #expect(try await stored(probe).registration.instance?.health == health)
             try await one.store.fetchMissing(namespace: .default, id: "a")
         }
+    }
+
+    /// A second edit would build on a value that a renewal has put back, however briefly.
+    @Test func renewalsOfAnInstanceWithReportsNeverPutAnOldValueBack() async throws {
+        let redis = try await RedisProcess()
+        let (one, two, probe) = (try await RedisFixture(redis), try await RedisFixture(redis), try await redis.probe())
+        let checks = try HealthCheck.list(from: .array([["type": "ttl", "ttl": "1h"]]))
+        try await one.store.apply([one.registration("s", "a")])
+        try await one.store.apply([one.amendment(InstanceHealth(checks: checks, node: "n"))])
+        try await two.store.fetchMissing(namespace: .default, id: "a")
+        let renewals = Task {
+            while !Task.isCancelled { try? await two.store.renew(namespace: .default, id: "a") }
+        }
+        for round in 0..<300 {
+            try await one.store.apply([one.amendment(InstanceHealth(checks: checks, node: "n\(round)"))])
+            try await one.store.fetchMissing(namespace: .default, id: "a")
+        }
+        renewals.cancel()
+        await renewals.value
+        #expect(try await stored(probe).registration.instance?.health?.node == "n299")
+        #expect(two.store.counters.restoredWrites.value == 0)
     }
 
     @Test func theLeaseOfADrainedInstanceKeepsRunning() async throws {

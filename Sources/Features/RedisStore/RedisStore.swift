@@ -16,7 +16,7 @@ package final class RedisStore: Sendable {
     private let table: InstanceTable
     private let contact: StoreContact
     private let writer: RedisWriter
-    private let counters = RedisCounters()
+    let counters = RedisCounters()
     private let registry: Registry
     private let clock: RegistryClock
     private let logger: Logger
