@@ -121,6 +121,7 @@ let featureAPI: [Target] = [
 ]
 
 let extensions: [Target] = [
+    module("Extensions/Catalog", ["APISupport", "Basics", "HTTPServer", "JSON", "RegistryStore", "YAML"]),
     module(
         "Extensions/Discovery",
         [
@@ -162,9 +163,9 @@ let features: [Target] = [
     module(
         "Features/BackupAPI",
         [
-            "APISupport", "Basics", "CommandSupport", "Cryptography", "DNSWire", "FeatureAPI", "Files", "HTTPClient",
-            "HTTPServer", "HealthChecks", "History", "JSON", "RegistryClient", "RegistryStore", "ServerRuntime",
-            "Settings", "ArgumentParser", "NIOCore", "NIOHTTP1",
+            "APISupport", "Basics", "Catalog", "CommandSupport", "Cryptography", "DNSWire", "FeatureAPI", "Files",
+            "HTTPClient", "HTTPServer", "HealthChecks", "History", "JSON", "RegistryClient", "RegistryStore",
+            "ServerRuntime", "Settings", "ArgumentParser", "NIOCore", "NIOHTTP1",
         ]),
     module(
         "Features/ClientCommands",
@@ -271,8 +272,8 @@ let features: [Target] = [
     module(
         "Features/FileSource",
         [
-            "Basics", "Discovery", "Files", "HealthChecks", "JSON", "RegistryStore", "ServerRuntime", "Settings",
-            "YAML", "Logging",
+            "APISupport", "Basics", "Catalog", "Discovery", "Files", "HealthChecks", "JSON", "RegistryStore",
+            "ServerRuntime", "Settings", "Logging",
         ]),
     module(
         "Features/Kubernetes",
@@ -375,10 +376,12 @@ let testTargets: [Target] = [
         "BackupTests",
         ["APISupport", "BackupAPI", "DNSWire", "HTTPServer", "HealthChecks", "RegistryStore", "Logging"]),
     tests("BasicsTests", ["Basics"]),
+    tests("CatalogTests", ["Catalog", "JSON", "RegistryStore"]),
     tests(
         "DiscoveryTests",
         [
-            "Basics", "ConsulSource", "DNSServer", "DNSWire", "Discovery", "DockerSource", "EurekaAPI", "FeatureAPI",
+            "Basics", "Catalog", "ConsulSource", "DNSServer", "DNSWire", "Discovery", "DockerSource", "EurekaAPI",
+            "FeatureAPI",
             "FileSource", "HealthChecks", "JSON", "Kubernetes", "RegdnsTestKit", "RegistryStore", "SSDPSource",
             "Settings", "Logging", "NIOCore", "NIOHTTP1", "NIOPosix",
         ]),
@@ -560,7 +563,8 @@ if Context.environment["REGDNS_BENCHMARKS"] != nil { package.targets += benchmar
 let fuzzing = testSupport(
     "Fuzzing",
     [
-        "AccessControl", "BackupAPI", "Basics", "ConsulAPI", "Cryptography", "DNSHosts", "DNSServer", "DNSUpdate",
+        "AccessControl", "BackupAPI", "Basics", "Catalog", "ConsulAPI", "Cryptography", "DNSHosts", "DNSServer",
+        "DNSUpdate",
         "DNSWire", "DNSZones", "Discovery", "DockerSource", "EurekaAPI", "FileSource", "Files", "GRPC", "HTTPServer",
         "HealthChecks", "History", "JSON", "Kubernetes", "Memberlist", "Persistence", "RE2", "RESP", "RegistryStore",
         "Replication", "SQLite", "SSDPSource", "Sites", "TSIG", "XML", "YAML", "Logging", "NIOCore", "NIOEmbedded",
@@ -621,7 +625,7 @@ enum CompilerSettings {
 
     static let sizeOptimizedPaths = [
         "Support/Files", "Support/YAML", "Core/ServerRuntime", "Core/Settings",
-        "Services/CommandSupport", "FeatureAPI", "Extensions/Discovery", "Features/BackupAPI",
+        "Services/CommandSupport", "FeatureAPI", "Extensions/Catalog", "Extensions/Discovery", "Features/BackupAPI",
         "Features/ClientCommands", "Features/ConsulSource", "Features/Dashboard", "Features/DockerSource",
         "Features/FileSource", "Features/SSDPSource",
     ]

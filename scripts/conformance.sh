@@ -3,7 +3,7 @@
 # as $CONFIGURATION and $INCREMENTAL select). Suites: skydns, amalgam8, amalgam8-clients, openapi, redis, eureka, consul,
 # docker, kubernetes, malformed, compliance, etcd, cluster, crash, health, resolver, authoritative, released, dashboard,
 # monitoring, xdp, lab, manual, archive, credentials, backup, integrations, membership, outages, changes,
-# locality, sites and routing.
+# locality, sites, routing and apply.
 # Others run only when named: images, container and engine, which start a Docker engine; ssdp, which needs root; peers,
 # which needs conda; small, which needs its own build; and limits and memory, which are slow.
 # SUITE/test_a,test_b selects files of a suite that uses unittest, and released/data or released/calls a part of `released`.
@@ -17,7 +17,7 @@ suites=("$@")
 [ ${#suites[@]} -gt 0 ] ||
     suites=(skydns amalgam8 amalgam8-clients openapi redis eureka consul docker kubernetes malformed compliance etcd
         cluster crash health resolver authoritative released dashboard monitoring xdp lab manual archive credentials
-        backup integrations membership outages changes locality sites routing)
+        backup integrations membership outages changes locality sites routing apply)
 python=$PWD/.venv/bin/python
 cases=$PWD/Tests/Conformance
 work=$(mktemp -d)
@@ -223,6 +223,7 @@ run_openapi() {
         { failed=$((failed + 1)) && return; }
     suite 'lookups beside dig' 120 "$python" -B "$cases/openapi/lookup_check.py" "$server_http" "$server_dns" \
         "127.0.0.1:$upstream"
+    suite 'catalog schema' 120 "$python" -B "$cases/openapi/catalog_schema_check.py" "$REGDNS" "$server_http"
     check 'the server stops' stop_server
     # Nothing leaves the machine: names of others are refused, and loopback has no multicast.
     start_server openapi --dns 127.0.0.1:0 --http 127.0.0.1:0 --etcd off --forward off --catalog-ssdp lo ||
@@ -433,6 +434,9 @@ run_sites() { unittests sites 900; }
 
 # Random services under every combination of routing options.
 run_routing() { unittests routing 900 "REGDNS_SEED=$seed"; }
+
+# regdns apply, and the other routes that read catalog files.
+run_apply() { unittests apply 900 "REGDNS_SEED=$seed"; }
 
 # The limits of docs/reference/limits.md and Tests/LIMITS.md that a real server can reach, including its timeouts.
 run_limits() { unittests limits 1800; }

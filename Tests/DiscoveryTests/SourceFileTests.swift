@@ -1,3 +1,4 @@
+import Catalog
 import Testing
 
 @testable import Discovery
@@ -5,7 +6,7 @@ import Testing
 @testable import RegistryStore
 
 struct SourceFileTests {
-    private func parse(_ text: String, _ format: SourceFile.Format = .json) throws -> SourceFile {
+    private func parse(_ text: String, _ format: CatalogFile.Format = .json) throws -> SourceFile {
         try SourceFile(parsing: Array(text.utf8), namespace: .default, format: format)
     }
 
@@ -21,7 +22,7 @@ struct SourceFileTests {
     func readsTheTTL(text: String, expected: UInt32?) throws {
         let file = try parse("instances:\n- {service_name: db, endpoint: {value: 'db:1'}, ttl_answer: \(text)}", .yaml)
         #expect(file.items.map(\.registration.ttl) == [expected ?? 0])
-        #expect(file.ignoredFields.map(\.name) == (expected == nil ? ["ttl_answer"] : []))
+        #expect(file.warnings.map { $0.problem.warning.prefix(11) } == (expected == nil ? ["ttl_answer:"] : []))
     }
 
     @Test func readsPriorityAndWeight() throws {
@@ -30,8 +31,9 @@ struct SourceFileTests {
         for registration in [item.registration, item.replacing(id: "2").registration] {
             #expect(registration.priority == 5 && registration.weight == 9000)
         }
-        let parseError = #expect(throws: SourceFile.ParseError.self) { try parse(entry + "65536}", .yaml) }
-        #expect(parseError?.reason == "weight: expected an integer from 0 to 65535, got 65536")
+        #expect(try parse(entry + "0}", .yaml).items.first?.registration.srvWeight == 0)
+        let problem = try parse(entry + "65536}", .yaml).invalidEntries.first?.problem
+        #expect(problem?.error == "weight: expected a whole number from 0 to 65535, got 65536")
     }
 
     /// IDs match Amalgam8's registry: SHA-256 over the service, type and value.
@@ -44,7 +46,7 @@ struct SourceFileTests {
               {"SERVICE_NAME": "mq", "endpoint": {"type": "weird", "value": "10.9.0.3:5672"}, "ttl": 40,
                "status": "down"}
             ], "more": 1}
-            """#, SourceFile.Format.json
+            """#, CatalogFile.Format.json
         ),
         (
             """
@@ -61,7 +63,7 @@ struct SourceFileTests {
             """, .yaml
         ),
     ])
-    func content(_ text: String, _ format: SourceFile.Format) throws {
+    func content(_ text: String, _ format: CatalogFile.Format) throws {
         let file = try parse(text, format)
         #expect(
             file.items.map(line) == [
@@ -69,7 +71,7 @@ struct SourceFileTests {
                 "05764ce2d95c5671 mq weird=10.9.0.3:5672 down filesystem -",
             ])
         #expect(file.items.first?.registration.host == ServiceHost(text: "10.9.0.1"))
-        #expect(file.omissions.isEmpty)
+        #expect(file.invalidEntries.isEmpty)
     }
 
     @Test("An entry inherits the fields of a merge key")
@@ -81,7 +83,7 @@ struct SourceFileTests {
         let file = try parse(text, .yaml)
         let instance = try #require(file.items.first?.registration.instance)
         #expect(instance.status == "OUT_OF_SERVICE" && instance.tags == ["own", "filesystem"])
-        #expect(file.ignoredFields.isEmpty)
+        #expect(file.warnings.isEmpty)
     }
 
     @Test(arguments: [("TCP", "tcp"), ("Udp", "udp"), ("HTTP", "http"), ("HTTPS", "https"), ("IPP", "IPP")])
@@ -99,10 +101,12 @@ struct SourceFileTests {
             {"service_name": "a", "endpoint": {"value": "c"}, "tag": "x", "status": "UP", "status": "DOWN"}]}
             """)
         #expect(
-            file.ignoredFields.map { "\($0.location) \($0.prefix)\($0.name) \($0.occurrences)" } == [
-                "1:12 version 1", "2:1 tag 2", "2:1 endpoint.port 1", "3:1 status 1",
+            file.warnings.map {
+                "\($0.problem.location ?? "") \($0.problem.warning.prefix { $0 != ";" }) \($0.occurrences)"
+            } == [
+                "1:12 version: unknown field, ignored 1", "2:69 tag: unknown field, ignored 2",
+                "2:35 endpoint.port: unknown field, ignored 1", "3:89 status: duplicate field 1",
             ])
-        #expect(file.ignoredFields.last?.reason == .duplicate)
     }
 
     @Test("Invalid UTF-8 is accepted in a comment and rejected in a value")
@@ -111,7 +115,7 @@ struct SourceFileTests {
             try SourceFile(parsing: Array(before.utf8) + [0xe9] + after.utf8, namespace: .default, format: .yaml)
         }
         #expect(try parse("# caf", "\ninstances: [{service_name: a, endpoint: {value: b}}]").items.count == 1)
-        #expect(throws: SourceFile.ParseError(location: "1:13", reason: "the entry is not valid UTF-8")) {
+        #expect(throws: CatalogProblem("the entry is not valid UTF-8").at("1:13")) {
             try parse("instances: [{service_name: caf", ", endpoint: {value: b}}]")
         }
     }
@@ -125,46 +129,86 @@ struct SourceFileTests {
     }
 
     @Test(arguments: [
-        ("", SourceFile.Format.json, "1:1 expected an object"),
+        ("", CatalogFile.Format.json, "1:1 expected an object"),
         ("{\"instances\": [\n {\"service_name\": \"a\",}]}", .json, "2:23 expected a field name"),
         ("{\"instances\": [{}, \n  {}", .json, "2:5 expected ',' or ']'"),
         ("{\"instances\": []} x", .json, "1:19 expected the end of the input"),
         ("{\"services\": []}", .json, "- missing field \"instances\", expected {\"instances\": [ … ]}"),
         ("{\"instances\": {}}", .json, "1:15 expected an array"),
-        (
-            "{\"instances\": [\n  {\"service_name\": 5}]}", .json,
-            "2:3 service_name: expected a string, got 5"
-        ),
-        (
-            "{\"instances\": [{\"service_name\": \"a\", \"endpoint\": \"b:1\"}]}", .json,
-            "1:16 endpoint: expected an object with type and value, got \"b:1\""
-        ),
         ("", .yaml, "- missing field \"instances\", expected \"instances:\" followed by a list"),
         ("instances: 5", .yaml, "1:12 instances: expected a list"),
-        ("instances:\n- service_name: a\n  tags: b", .yaml, "2:3 tags: expected a list of strings, got \"b\""),
     ])
-    func brokenFiles(_ text: String, _ format: SourceFile.Format, _ expected: String) {
+    func brokenFiles(_ text: String, _ format: CatalogFile.Format, _ expected: String) {
         #expect {
             _ = try parse(text, format)
         } throws: { error in
-            guard let parseError = error as? SourceFile.ParseError else { return false }
-            #expect("\(parseError.location ?? "-") \(parseError.reason)" == expected)
+            guard let parseError = error as? CatalogProblem else { return false }
+            #expect("\(parseError.location ?? "-") \(parseError.error)" == expected)
             return true
         }
     }
 
-    /// Amalgam8's registry crashed on these entries.
+    /// Amalgam8's registry crashed on the incomplete entries.
     @Test(arguments: [
-        (#"{"service_name": "a"}"#, "skipped a because it has no endpoint.value"),
-        (#"{"service_name": "a", "endpoint": null}"#, "skipped a because it has no endpoint.value"),
-        (#"{"service_name": "a", "endpoint": {"type": "tcp"}}"#, "skipped a because it has no endpoint.value"),
-        (#"{"endpoint": {"type": "tcp", "value": "b:1"}}"#, "skipped an entry that has no service_name"),
+        (#"{"service_name": "a"}"#, "2:1 endpoint: missing", true),
+        (#"{"service_name": "a", "endpoint": null}"#, "2:35 endpoint: missing", true),
+        (#"{"service_name": "a", "endpoint": {"type": "tcp"}}"#, "2:35 endpoint.value: missing or empty", true),
+        (#"{"endpoint": {"type": "tcp", "value": "b:1"}}"#, "2:1 service_name: missing or empty", true),
+        (#"{"service_name": 5, "endpoint": "b:1"}"#, "2:18 service_name: expected a string, got 5", false),
+        (
+            #"{"service_name": "a", "endpoint": "b:1", "tags": 5}"#, "2:50 tags: expected an array of strings, got 5",
+            false
+        ),
+        ("5", "2:1 instances: expected an object, got 5", false),
     ])
-    func omissions(_ entry: String, _ reason: String) throws {
+    func invalidEntries(_ entry: String, _ reason: String, _ isIncomplete: Bool) throws {
         let good = #"{"service_name": "b", "endpoint": {"type": "tcp", "value": "b:1"}}"#
         let file = try parse("{\"instances\": [\(good),\n\(entry)]}")
         #expect(file.items.map(\.service) == ["b"])
-        #expect(file.omissions == [SourceFile.ParseError(location: "2:1", reason: reason)])
+        #expect(file.invalidEntries.map { "\($0.problem.location ?? "") \($0.problem.error)" } == [reason])
+        #expect(file.invalidEntries.map(\.isIncomplete) == [isIncomplete])
+    }
+
+    @Test("Fields that releases ignored never invalidate an entry, and no instance is lost to a repeated ID")
+    func newFields() throws {
+        let file = try parse(
+            """
+            policies: 5
+            instances:
+            - {service_name: a, endpoint: 'b:1', instance_id: one, text: hello}
+            - {service_name: a, endpoint: 'b:2', instance_id: one}
+            - {service_name: a, endpoint: 'b:3', instance_id: [x], text: {}, ttl: soon, lease: 5}
+            """, .yaml)
+        #expect(file.items.map(\.id.count) == [3, 16, 16] && file.items.first?.registration.text == "hello")
+        #expect(file.invalidEntries.isEmpty && file.warnings.count == 6)
+    }
+
+    /// Each step is a file's entries, and the services that it then registers. `?` marks a namespace that is retained.
+    @Test(
+        "A mistake removes nothing until it is fixed",
+        arguments: [
+            [("a b", "a b"), ("typo c", "c a b"), ("typo d", "d c a b"), ("a d", "a d")],
+            [("a b", "a b"), ("bad c", "c a b"), ("c", "c")],
+            // The deployment has always had the incomplete entry.
+            [("typo a b", "a b"), ("typo a", "a"), ("a b", "a b"), ("typo a", "a b")],
+            // The registry may have instances from before a restart.
+            [("bad a", "a ?"), ("bad b", "b a ?"), ("b", "b")],
+        ])
+    func mistakes(steps: [(String, String)]) throws {
+        let special = [
+            "typo": "{servce_name: a, endpoint: 'h:1'}", "bad": "{service_name: a, endpoint: 'h:1', tags: 5}",
+        ]
+        var state = FileState(path: "default.yaml", namespace: .default)
+        for (names, expected) in steps {
+            let entries = names.split(separator: " ").map {
+                special[String($0)] ?? "{service_name: \($0), endpoint: 'h:1'}"
+            }
+            state.update(to: try parse("instances: [\(entries.joined(separator: ","))]", .yaml))
+            let reading = state.reading
+            #expect(
+                (reading.items.map(\.service) + (reading.unknown == nil ? [] : ["?"])).joined(separator: " ")
+                    == expected)
+        }
     }
 
     @Test(arguments: [

@@ -1,3 +1,4 @@
+import Catalog
 import DNSWire
 import HealthChecks
 import RegdnsTestKit
@@ -43,7 +44,8 @@ struct SourceHealthTests {
     private func parse(_ entry: String, _ policy: TargetPolicy = TargetPolicy()) throws -> SourceItem? {
         let text = "instances:\n- {service_name: db, \(entry)}"
         let file = try SourceFile(parsing: Array(text.utf8), namespace: .default, format: .yaml, targetPolicy: policy)
-        #expect(file.ignoredFields.isEmpty)
+        #expect(file.warnings.isEmpty)
+        if let invalid = file.invalidEntries.first { throw invalid.problem }
         return file.items.first
     }
 
@@ -108,16 +110,16 @@ struct SourceHealthTests {
     @Test(
         "An invalid check is an error with the entry's location",
         arguments: [
-            ("{type: script}", #"checks[0].type is "script", expected http, https, tcp, grpc or ttl"#),
-            ("{type: tcp, interval: 5}", #"checks[0].interval is "5", expected a duration"#),
+            ("{type: script}", #"checks[0].type: "script", expected http, https, tcp, grpc or ttl"#),
+            ("{type: tcp, interval: 5}", #"checks[0].interval: "5", expected a duration"#),
             ("{type: tcp, host: 10.9.0.2}", #"target of check tcp is "10.9.0.2", expected the instance's own address"#),
         ])
     func invalid(_ check: String, _ reason: String) {
-        let error = #expect(throws: SourceFile.ParseError.self) {
+        let error = #expect(throws: CatalogProblem.self) {
             try parse("endpoint: {value: '10.9.0.1:80'}, checks: [\(check)]")
         }
-        #expect(error?.location == "2:3")
-        #expect(error?.reason.hasPrefix(reason) == true)
+        #expect(error?.location?.hasPrefix("2:") == true)
+        #expect(error?.error.hasPrefix(reason) == true)
     }
 
     @Test("--check-targets applies to files")

@@ -73,6 +73,10 @@ struct TenantRoutesTests {
             RouteRequest(path: "/api/v1/import", body: #"{"instance":\#(registration)}"#),
             RouteRequest(path: "/api/v1/import", body: #"{"key":"/skydns/local/skydns/web/x","value":"x"}"#),
         ],
+        "POST /api/v1/apply": [
+            #"{"instances":[{"service_name":"web","instance_id":"ID","endpoint":"10.9.9.9:80"}]}"#,
+            #"{"policies":[{"service":"web","weighted":true,"max_answers":7}]}"#,
+        ].map { RouteRequest(path: "/api/v1/apply?managed_by=mine&take_over=true", body: $0) },
         "GET /api/v1/backup": [RouteRequest(path: "/api/v1/backup?ns=theirs")],
         "POST /api/v1/restore": [
             RouteRequest(path: "/api/v1/restore", body: pruneDefinition),

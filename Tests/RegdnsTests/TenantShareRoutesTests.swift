@@ -60,6 +60,10 @@ struct TenantShareRoutesTests {
             "PUT /api/v1/policies/{service}": (checked, Request(.put, "/api/v1/policies/s#", #"{"weighted":true}"#)),
             "PUT /api/v1/definitions/{service}": (checked, Request(.put, "/api/v1/definitions/s#", reason)),
             "POST /api/v1/import": (checked, Request(.post, "/api/v1/import", #"{"instance":\#(down)}"#)),
+            "POST /api/v1/apply": (
+                checked,
+                Request(.post, "/api/v1/apply", #"{"instances":[{"service_name":"s#","endpoint":"10.9.9.9:80"}]}"#)
+            ),
             "POST /ui/register": (
                 checked, Request(.post, "/ui/register", "form=mark&service=s#&type=tcp&endpoint=10.9.9.9:80")
             ),

@@ -1,4 +1,5 @@
 import Basics
+import Catalog
 import Discovery
 import Files
 import FoundationEssentials
@@ -13,21 +14,6 @@ import Synchronization
 ///
 /// Paths come only from the directory listing and are never built from a namespace name.
 final class DirectoryFeed: SourceFeed {
-    /// The most recently read state of one file.
-    struct FileState: Sendable {
-        let path: String
-        let namespace: Namespace
-        /// The last content that parsed successfully.
-        var content: SourceFile?
-        /// The error from the latest read, if it failed.
-        var parseError: SourceFile.ParseError?
-
-        /// Returns the path and, if known, the position of `parseError` in the file.
-        func location(of parseError: SourceFile.ParseError) -> String {
-            path + (parseError.location.map { ":" + $0 } ?? "")
-        }
-    }
-
     private struct TrackedFile: Sendable {
         var latest: FileState
         var files = WatchedFiles()
@@ -54,9 +40,6 @@ final class DirectoryFeed: SourceFeed {
         /// `nameWarnings` plus the warnings about ignored fields, as last logged.
         var warnings: [String] = []
     }
-
-    /// The maximum size of a file.
-    static let maxFileBytes = 16 << 20
 
     private static let directoryRemedy = "pass a readable directory"
     /// The most warnings that are logged after one scan of the directory.
@@ -119,10 +102,10 @@ final class DirectoryFeed: SourceFeed {
         }
         let listing = folder.state.withLock { $0.known.values.map(\.latest) }.sorted { $0.path < $1.path }
         for file in listing {
-            guard let parseError = file.parseError else { continue }
-            throw UserError(what: file.location(of: parseError), why: parseError.reason, remedy: "fix the file")
+            guard let problem = file.error else { continue }
+            throw UserError(what: problem.location(in: file.path), why: problem.error, remedy: "fix the file")
         }
-        return listing.flatMap { folder.read($0).warnings } + folder.state.withLock { $0.warnings }
+        return listing.flatMap(\.reading.warnings) + folder.state.withLock { $0.warnings }
     }
 
     // MARK: Watching the directory
@@ -230,7 +213,7 @@ final class DirectoryFeed: SourceFeed {
 
     /// Parses a file if it is new, if it has changed and then stayed the same for one scan, or if `all` is set.
     private func read(
-        _ name: String, _ kind: (namespace: Namespace, format: SourceFile.Format), after before: TrackedFile?,
+        _ name: String, _ kind: (namespace: Namespace, format: CatalogFile.Format), after before: TrackedFile?,
         all: Bool
     ) -> (TrackedFile, isRead: Bool) {
         let file = filePath(of: name)
@@ -243,42 +226,26 @@ final class DirectoryFeed: SourceFeed {
             guard let changing = before.changing, !changing.haveChanged else {
                 var changing = WatchedFiles()
                 // Any error is reported later, when the file has stopped changing and is parsed.
-                _ = try? changing.read(file, maxBytes: Self.maxFileBytes)
+                _ = try? changing.read(file, maxBytes: CatalogFile.maxBytes)
                 before.changing = changing
                 return (before, false)
             }
         }
-        var next = TrackedFile(
-            latest: FileState(path: file, namespace: kind.namespace, content: before?.latest.content))
+        var next = TrackedFile(latest: before?.latest ?? FileState(path: file, namespace: kind.namespace))
         do throws(TextFile.ReadError) {
-            let bytes = try next.files.readText(file, maxBytes: Self.maxFileBytes)
-            do throws(SourceFile.ParseError) {
-                next.latest.content = try SourceFile(
-                    parsing: bytes, namespace: kind.namespace, format: kind.format, targetPolicy: targetPolicy)
+            let bytes = try next.files.readText(file, maxBytes: CatalogFile.maxBytes)
+            do throws(CatalogProblem) {
+                next.latest.update(
+                    to: try SourceFile(
+                        parsing: bytes, namespace: kind.namespace, format: kind.format, targetPolicy: targetPolicy))
             } catch {
-                next.latest.parseError = error
+                next.latest.fail(with: error)
             }
         } catch {
-            next.latest.parseError = SourceFile.ParseError(location: nil, reason: error.why)
+            next.latest.fail(with: CatalogProblem(error.why))
         }
         return (next, true)
     }
 
-    // MARK: Converting files to instances
-
-    func read(_ file: FileState) -> SourceReading {
-        var reading = SourceReading(items: file.content?.items ?? [])
-        reading.warnings = (file.content?.omissions ?? []).map {
-            "\(file.location(of: $0)): \($0.reason)"
-        }
-        if let parseError = file.parseError {
-            // After a restart, the registry may still hold the file's previous instances. Leave them in place.
-            if file.content == nil { reading.unknown = file.namespace }
-            reading.warnings = [
-                "\(file.location(of: parseError)): \(parseError.reason); "
-                    + "keeping its previous instances until it is fixed"
-            ]
-        }
-        return reading
-    }
+    func read(_ file: FileState) -> SourceReading { file.reading }
 }

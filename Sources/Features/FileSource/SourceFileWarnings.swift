@@ -1,4 +1,5 @@
 import Basics
+import Catalog
 import Discovery
 import RegistryStore
 
@@ -9,7 +10,7 @@ struct SourceFileWarnings: Sendable {
     let reachableNamespaces: Set<Namespace>?
 
     /// Warns about a file whose name puts its instances in a namespace that no client can query.
-    func unreachableNamespace(of file: DirectoryFeed.FileState) -> String? {
+    func unreachableNamespace(of file: FileState) -> String? {
         guard let reachableNamespaces, !reachableNamespaces.contains(file.namespace) else { return nil }
         let suffix = file.path.split(separator: ".").last ?? ""
         let namespace = PlainText.quoted(file.namespace.tenant)
@@ -24,24 +25,10 @@ struct SourceFileWarnings: Sendable {
         return "\(path): skipped because of the .txt extension; rename the file to \(intended)"
     }
 
-    static func ignoredFields(of file: DirectoryFeed.FileState) -> [String] {
+    static func ignoredFields(of file: FileState) -> [String] {
         guard file.parseError == nil else { return [] }
-        return (file.content?.ignoredFields ?? []).map { field in
-            let name = PlainText.quoted(field.prefix + field.name)
-            let count = field.occurrences > 1 ? " (\(field.occurrences) occurrences)" : ""
-            if case .invalid(let problem) = field.reason {
-                return "\(file.path):\(field.location): \(problem); the field is ignored\(count)"
-            }
-            if field.reason == .zero {
-                return
-                    "\(file.path):\(field.location): \(name) is 0\(count), which selects the default; the lowest is 1"
-            }
-            guard case .unknown(let valid) = field.reason else {
-                return "\(file.path):\(field.location): duplicate field \(name)\(count); only the last value is used"
-            }
-            let suggestion = EditDistance.suggestionText(field.name.lowercased(), among: valid)
-            return "\(file.path):\(field.location): unknown field \(name) is ignored\(count); \(suggestion)"
-                + "expected \(valid.joined(separator: ", "))"
+        return (file.content?.warnings ?? []).map { problem, count in
+            "\(problem.location(in: file.path)): \(problem.warning)" + (count > 1 ? " (\(count) occurrences)" : "")
         }
     }
 }

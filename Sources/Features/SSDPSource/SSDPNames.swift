@@ -1,3 +1,4 @@
+import Basics
 import Discovery
 import JSON
 import RegistryStore

@@ -15,7 +15,7 @@ package struct PoliciesAPI: Sendable {
     private static let failed: APIError = RoutingPolicy.rejected
     private static let unknown = "Policy not found"
     /// The fields that only responses have. A request may repeat them, so that a client can send a response back.
-    private static let responseFields: Set<String> = ["service", "failover_site", "warnings"]
+    private static let responseFields: Set<String> = ["service", "managed_by", "failover_site", "warnings"]
 
     /// - Parameters:
     ///   - writer: The target of writes: the registry, or the external store that it mirrors.
@@ -50,7 +50,7 @@ package struct PoliciesAPI: Sendable {
 
     private func set(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let service = invocation.parameters[0]
-        let policy = try Self.policy(in: invocation.call.body, of: service)
+        var policy = try Self.policy(in: invocation.call.body, of: service)
         try RoutingPolicy.check(service: service)
         guard policy.failoverSites.isEmpty || invocation.namespace == .default else {
             throw APIError(
@@ -59,6 +59,7 @@ package struct PoliciesAPI: Sendable {
             )
         }
         try await fetchMissingParts(invocation, failing: Self.failed.message)
+        policy.managedBy = registry.policy(of: service, in: invocation.namespace)?.managedBy
         let intents = try policy.put(of: service, in: invocation.namespace, registry, limit: maxPolicies)
         try await writer.apply(intents, failing: Self.failed.message)
         return .json(.ok, Self.json(policy, of: service))
@@ -143,6 +144,7 @@ package struct PoliciesAPI: Sendable {
     ) -> JSONValue {
         var fields: [(String, JSONValue)] = [("service", .string(service.lowercased()))]
         if case .object(let options) = policy.json { fields += options }
+        if let name = policy.managedBy { fields.append(("managed_by", .string(name))) }
         if let site = state.failoverSite { fields.append(("failover_site", .string(site))) }
         if !state.warnings.isEmpty { fields.append(("warnings", .array(state.warnings.map(JSONValue.string)))) }
         return .object(fields)

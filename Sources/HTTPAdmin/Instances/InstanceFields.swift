@@ -24,6 +24,8 @@ enum InstanceField: String, CaseIterable {
     /// Where the instance came from: the API (`amalgam8`, `eureka`, `consul` or `etcd`), or a source and the nodes that
     /// see it there, such as `docker@node1,node2`.
     case source
+    /// The name under which `regdns apply` manages the instance.
+    case managedBy = "managed_by"
     case priority
     case weight
     /// The locality that the instance states. It also comes with `dns`.

@@ -126,6 +126,7 @@ struct InstanceView {
         if fields.wants(.ttlAnswer), registration.ttl != 0 { json.member("ttl_answer", Int64(registration.ttl)) }
         let includesKey = fields.selected?.contains(.key) ?? isWrittenByEtcd
         if includesKey { json.member("key", String(decoding: entry.key, as: UTF8.self)) }
+        if fields.wants(.managedBy), let name = entry.managedBy { json.member("managed_by", name) }
         if fields.wants(.source) { json.member("source", source) }
         writeDNS(fields, into: &json)
     }

@@ -10,6 +10,7 @@ extension InstanceAttributes {
     enum Property: String, CaseIterable {
         case zeroFields = "_zero"
         case locality = "_locality"
+        case managedBy = "managed_by"
         case holders
         case statusOverride = "overriddenstatus"
         case lastAction = "actionType"
@@ -38,6 +39,12 @@ extension InstanceAttributes {
     package internal(set) var zeroFields: [ZeroField] {
         get { self[.zeroFields]?.arrayValue?.compactMap { $0.stringValue.flatMap(ZeroField.init) } ?? [] }
         set { self[.zeroFields] = newValue.isEmpty ? nil : .array(newValue.map { .string($0.rawValue) }) }
+    }
+
+    /// The name under which `regdns apply` wrote the instance, which may be empty.
+    package var managedBy: String? {
+        get { self[.managedBy]?.stringValue }
+        set { self[.managedBy] = newValue.map(JSONValue.string) }
     }
 
     /// The clients that keep the instance registered, oldest first.

@@ -84,8 +84,9 @@ extension HealthCheck {
         var given: Set<Field> = []
         for (name, value) in fields {
             guard let field = Field(rawValue: name), field.applies(to: kind) else {
-                let names = Field.allCases.filter { $0.applies(to: kind) }.map(\.rawValue).joined(separator: ", ")
-                throw .invalid(location, .string(name), expected: "a field of \(kind.rawValue) checks: \(names)")
+                let names = Field.allCases.filter { $0.applies(to: kind) }.map(\.rawValue)
+                let expected: String = "a field of \(kind.rawValue) checks: \(names.joined(separator: ", "))"
+                throw .invalid(location, .string(name), expected: expected + EditDistance.hint(name, among: names))
             }
             if case .null = value { continue }
             try set(field, to: JSONField(location: "\(location).\(name)", value: value))

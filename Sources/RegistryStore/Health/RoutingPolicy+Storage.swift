@@ -1,4 +1,4 @@
-import JSON
+package import JSON
 
 /// A policy is stored as JSON in `Namespace.Kind.policies`, with one entry for each part that it uses.
 extension RoutingPolicy {
@@ -10,6 +10,8 @@ extension RoutingPolicy {
         case basic = ""
         case locality = "+locality"
         case sites = "+sites"
+        /// Holds `managedBy`, and counts only beside another part. Release 0.4.0 ignores it, and so leaves it behind.
+        case manager = "+manager"
 
         package init(key: [UInt8]) {
             self = Self.allCases.last { key.reversed().starts(with: $0.rawValue.utf8.reversed()) } ?? .basic
@@ -20,8 +22,21 @@ extension RoutingPolicy {
     package init?(_ entry: Entry) {
         guard entry.namespace.kind == .policies, let json = entry.storedValue.flatMap({ try? JSONValue.parse($0) })
         else { return nil }
-        try? self.init(json)
+        self.init(stored: json)
     }
+
+    /// Reads the `storedJSON` of one part.
+    package init?(stored json: JSONValue) {
+        guard let name = json.member("managed_by")?.stringValue else {
+            try? self.init(json)
+            return
+        }
+        self.init()
+        managedBy = name
+    }
+
+    /// The value of a policy that is one part.
+    package var storedJSON: JSONValue { managedBy.map { ["managed_by": .string($0)] } ?? json }
 
     /// Returns the policy with the options of one part taken from another.
     package func replacing(_ part: Part, from other: RoutingPolicy) -> RoutingPolicy {
@@ -30,23 +45,29 @@ extension RoutingPolicy {
         policy.prefersLocal = local.prefersLocal
         policy.minLocalPercent = local.minLocalPercent
         policy.failoverSites = (part == .sites ? other : self).failoverSites
+        policy.managedBy = (part == .manager ? other : self).managedBy
         return policy
     }
 
     /// Returns the value to store for a part, or nil if it needs no entry.
     package func storedValue(of part: Part) -> [UInt8]? {
         let options: RoutingPolicy = RoutingPolicy().replacing(part, from: self)
-        return options != RoutingPolicy() || part == .basic && options == self ? options.json.serialized() : nil
+        let isNeeded: Bool = options != RoutingPolicy() || part == .basic && json == [:]
+        return isNeeded ? options.storedJSON.serialized() : nil
     }
 
     /// Combines the entries of each service, in the order of their first entries. Invalid ones are skipped.
     package static func list(_ entries: [Entry]) -> [(service: String, policy: RoutingPolicy)] {
         var list: [(service: String, policy: RoutingPolicy)] = []
         var positions: [ArraySlice<UInt8>: Int] = [:]
-        for entry in entries {
+        let isManager: (Entry) -> Bool = { Part(key: $0.key) == .manager }
+        for entry in entries.filter({ !isManager($0) }) + entries.filter(isManager) {
             guard let options = RoutingPolicy(entry) else { continue }
             let position: Int = positions[encodedService(ofKey: entry.key)] ?? list.count
-            if position == list.count { list.append((service(ofKey: entry.key), RoutingPolicy())) }
+            if position == list.count {
+                guard !isManager(entry) else { continue }
+                list.append((service(ofKey: entry.key), RoutingPolicy()))
+            }
             positions[encodedService(ofKey: entry.key)] = position
             list[position].policy = list[position].policy.replacing(Part(key: entry.key), from: options)
         }

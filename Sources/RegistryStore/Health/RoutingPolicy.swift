@@ -1,3 +1,4 @@
+import Basics
 package import JSON
 
 /// Selects and orders the instances of a service in DNS responses. `InstanceSelection` combines the options.
@@ -16,6 +17,12 @@ package struct RoutingPolicy: Hashable, Sendable {
     package var weighted = false
     /// The most addresses in one response.
     package var maxAnswers: Int?
+    /// The name under which `regdns apply` wrote the policy, which may be empty. It is not an option.
+    package var managedBy: String?
+
+    package static let optionNames: [String] = [
+        "site_failover", "fail_open", "failover", "prefer_local", "min_local", "weighted", "max_answers",
+    ]
 
     package init() {}
 
@@ -35,9 +42,9 @@ package struct RoutingPolicy: Hashable, Sendable {
             case ("weighted", _): weighted = try input.bool()
             case ("max_answers", _): maxAnswers = try input.integer(in: 1...1_000)
             default:
-                throw .invalid(
-                    "policy", .string(name),
-                    expected: "site_failover, fail_open, failover, prefer_local, min_local, weighted or max_answers")
+                let names: [String] = Self.optionNames
+                let expected: String = names.dropLast().joined(separator: ", ") + " or " + names.suffix(1).joined()
+                throw .invalid("policy", .string(name), expected: expected + EditDistance.hint(name, among: names))
             }
         }
     }

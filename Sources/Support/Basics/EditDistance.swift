@@ -30,6 +30,12 @@ package enum EditDistance {
 }
 
 extension EditDistance {
+    /// Like `suggestionText`, for the end of a message: `; did you mean 'WORD'?`.
+    package static func hint(_ word: String, among known: [String]) -> String {
+        let text: String = suggestionText(word.lowercased(), among: known)
+        return text.isEmpty ? "" : "; " + text.dropLast()
+    }
+
     /// Returns `did you mean 'WORD'? ` if a known word differs in at most a third of its letters, or else an empty
     /// string.
     ///

@@ -26,6 +26,9 @@ struct CheckConfigCommand: AsyncParsableCommand, CustomReflectable {
 
         @Flag(help: "Print a commented configuration file and exit.")
         var template = false
+
+        @Flag(help: "Exit with status 2 if there is a warning, such as for an unknown field in a catalog file.")
+        var strict: Bool = false
     }
 
     private var options = SettingOptions()
@@ -67,5 +70,10 @@ struct CheckConfigCommand: AsyncParsableCommand, CustomReflectable {
         case .table: StandardStreams.print(SettingReport.table(rows))
         case .json: StandardStreams.print(SettingReport.json(rows))
         }
+        let count: Int = settings.warnings.count + fileWarnings.count + (settings.unreadSettings == nil ? 0 : 1)
+        guard output.strict, count > 0 else { return }
+        throw UserError(
+            what: "--strict", why: count == 1 ? "there is a warning" : "there are \(count) warnings",
+            remedy: "fix what is listed above")
     }
 }

@@ -1,3 +1,4 @@
+import Catalog
 import RegistryStore
 import YAML
 
@@ -26,6 +27,8 @@ struct CatalogFilePart: FuzzPart {
         let (count, depth) = Self.size(of: value)
         try check(count <= limits.values && depth <= limits.depth, "\(count) values, nested \(depth) deep")
         _ = try? SourceFile(parsing: bytes, namespace: .default, format: .yaml)
+        guard let file = try? CatalogFile(parsing: bytes, format: .yaml) else { return }
+        for item in file.policies ?? [] { _ = try? CatalogPolicy(item.value) }
     }
 
     private static func size(of value: YAMLValue) -> (count: Int, depth: Int) {

@@ -51,6 +51,7 @@ package struct ChangeEvent: Hashable, Sendable {
         }
         let texts: [String] = [record.before, record.after].compactMap { state in
             if let data = state?.record { return "\(data.type) \(data.dataText.shortened()) (TTL \(data.ttl))" }
+            if let name = state?.policy?.managedBy { return Self.manager(name) }
             guard let fields = state?.policy?.json.objectValue else { return nil }
             let options: [String] = fields.filter { $0.1 != false && $0.1 != .null }.map {
                 $0.1 == true ? $0.0 : "\($0.0) \(String(decoding: $0.1.serialized(), as: UTF8.self))"
@@ -58,12 +59,13 @@ package struct ChangeEvent: Hashable, Sendable {
             return options.isEmpty ? "no options" : options.joined(separator: ", ")
         }
         let action: String = record.before == nil ? "added" : record.after == nil ? "deleted" : "changed"
-        let isLocality: Bool = record.state.kind == .policy && RoutingPolicy.Part(key: record.state.key) == .locality
-        return [
-            ChangeEvent(
-                "\(isLocality ? "locality " : "")\(record.state.kind) \(action)", texts.joined(separator: " → "))
-        ]
+        let part: RoutingPolicy.Part? = record.state.kind == .policy ? .init(key: record.state.key) : nil
+        let noun: String =
+            part == .locality ? "locality policy" : part == .manager ? "policy manager" : "\(record.state.kind)"
+        return [ChangeEvent("\(noun) \(action)", texts.joined(separator: " → "))]
     }
+
+    private static func manager(_ name: String?) -> String { name.map { $0.isEmpty ? "unnamed" : $0 } ?? "none" }
 
     /// Describes what keeps a new instance out of DNS, apart from checks that have yet to run.
     private static func initialState(of state: RecordedState) -> String {
@@ -124,6 +126,7 @@ package struct ChangeEvent: Hashable, Sendable {
         compare("weight") { $0.registration?.srvWeight.map(String.init) }
         compare("TTL") { $0.followsChecks ? nil : $0.registration.flatMap { $0.ttl > 0 ? "\($0.ttl)s" : nil } }
         compare("origin") { $0.origin }
+        compare("manager") { manager($0.instance?.managedBy) }
         if old.hasChosenLease != new.hasChosenLease || new.differsInLeaseLength(from: old) {
             compare("lease") { $0.leaseText }
         }

@@ -11,7 +11,7 @@ extension RecordedState {
         switch kind {
         case .instance: return .object(instanceFields)
         case .drain: return ["reason": .string(drain?.drain.reason ?? "")]
-        case .policy: return policy?.json ?? [:]
+        case .policy: return policy?.storedJSON ?? [:]
         case .outage: return ["reason": .string(document?.text("cause") ?? "")]
         case .node: return ["endpoint": .string(document?.text("Address").shortened() ?? "")]
         case .record:

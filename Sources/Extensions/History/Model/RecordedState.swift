@@ -66,7 +66,7 @@ extension RecordedState {
 
     package var instance: InstanceAttributes? { registration?.instance }
     package var drain: DrainRecord? { kind == .drain ? value.flatMap { DrainRecord(key: key, value: $0) } : nil }
-    package var policy: RoutingPolicy? { kind == .policy ? document.flatMap { try? RoutingPolicy($0) } : nil }
+    package var policy: RoutingPolicy? { kind == .policy ? document.flatMap { RoutingPolicy(stored: $0) } : nil }
     package var record: DynamicRecord? { kind == .record ? document.flatMap { try? DynamicRecord($0) } : nil }
     package var document: JSONValue? { value.flatMap { try? JSONValue.parse($0) } }
 

@@ -1,9 +1,11 @@
 import ArgumentParser
 import Basics
+import Catalog
 import CommandSupport
 import JSON
 import RegistryStore
 import ServerRuntime
+import Settings
 
 /// `regdns export`: writes the entries of one namespace as JSON Lines.
 struct ExportCommand: AsyncParsableCommand {
@@ -15,8 +17,10 @@ struct ExportCommand: AsyncParsableCommand {
             The file contains instances, definitions, keys and Consul state, including leased entries, and can be \
             edited and loaded with 'regdns import'. With the operator token, --namespace selects the namespace. For \
             disaster recovery, use 'regdns backup' instead.
+
+            With --catalog, the file is for 'regdns apply'. It is YAML, or JSON if its name ends in .json.
             """,
-            examples: "regdns export registry.jsonl",
+            examples: "regdns export registry.jsonl", "regdns export --catalog services.yaml",
             "regdns export --namespace shop --token-file operator.token > shop.jsonl"))
 
     @Argument(
@@ -25,15 +29,25 @@ struct ExportCommand: AsyncParsableCommand {
 
     @Flag(help: "Include instances discovered by sources such as Docker.") var sources = false
 
+    @Flag(help: "Write the permanent instances and the policies as a catalog file.") var catalog: Bool = false
+
+    @Option(help: ArgumentHelp("With --catalog, write only what was applied under this name.", valueName: "NAME"))
+    var managedBy: String?
+
     @Flag(help: ArgumentHelp(IncompleteData.flagHelp)) var allowIncomplete = false
 
     @OptionGroup(title: "Server") var client: ClientOptions
 
+    private var target: String? { file.flatMap { $0 == "-" ? nil : $0 } }
+
     func run() async throws {
+        guard catalog || managedBy == nil else {
+            throw UserError(what: "--managed-by", why: "applies only to a catalog file", remedy: "add --catalog")
+        }
         let server = try await BackupClient(client.api())
+        guard !catalog else { return try await writeCatalog(from: server) }
         let progress = ProgressLine()
         defer { progress.clear() }
-        let target = file.flatMap { $0 == "-" ? nil : $0 }
         var count = 0
         let isLossless = try await LineWriter.write(to: target) { writer in
             try await server.export(includesSources: sources, incomplete: allowIncomplete ? .allowed : .refused) {
@@ -53,6 +67,29 @@ struct ExportCommand: AsyncParsableCommand {
                 "regdns: this server is too old for a lossless export: health checks, Eureka and Consul fields, binary "
                     + "values and some keys are missing")
         }
+        report(count)
+    }
+
+    private func writeCatalog(from server: BackupClient) async throws {
+        var export = CatalogExport(manager: managedBy)
+        _ = try await server.export(includesSources: sources, incomplete: allowIncomplete ? .allowed : .refused) {
+            guard IncompleteData.isMarked($0) else { return }
+            StandardStreams.printError(
+                "regdns: the server may lack data or the token is scoped, so entries may be missing")
+        } _: {
+            export.add($0)
+        }
+        let lines: [String] = export.lines(as: target?.lowercased().hasSuffix(".json") == true ? .json : .yaml)
+        try await LineWriter.write(to: target) { writer in for line in lines { try writer.write(Array(line.utf8)) } }
+        if export.omittedCount > 0 {
+            StandardStreams.printError(
+                "regdns: omitted instances that have a lease or a holder, come from another API, or are not valid in a "
+                    + "catalog file: \(export.omittedCount)")
+        }
+        report(export.count)
+    }
+
+    private func report(_ count: Int) {
         guard let target else { return }
         let entries = count == 1 ? "1 entry" : "\(count) entries"
         StandardStreams.printError("regdns: exported \(entries) to \(PlainText.oneLine(target))")

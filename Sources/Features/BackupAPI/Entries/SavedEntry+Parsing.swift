@@ -32,6 +32,7 @@ extension SavedEntry {
             throw ParseError(why: "is not valid JSON at column \(error.offset + 1): expected \(error.expected)")
         }
         try self.init(json)
+        warnings += IgnoredField.unknown(in: json.objectValue ?? [], known: lineFields).map(\.warning)
         guard let services = json.member(DirectoryMarker.servicesField) else { return }
         scopedServices = DirectoryMarker.services(from: services)
         guard case .directory = kind, lease.expires, scopedServices != nil else {
@@ -42,6 +43,18 @@ extension SavedEntry {
     init(backupLine line: [UInt8]) throws(ParseError) {
         try self.init(line: line)
         guard isPermanent else { throw .expected("a permanent entry, not a leased entry or a session") }
+    }
+
+    /// The top-level fields that a line of this kind can have.
+    private var lineFields: [String] {
+        switch kind {
+        case .instance: ["instance", "details", "check_node", "check_home"]
+        case .definition: ["definition", "value", "text", "text_base64"]
+        case .key: ["key", "key_base64", "value", "value_base64", "ttl", "lease_id", "consul", "scoped_levels"]
+        case .directory: ["directory", "directory_base64", "ttl", DirectoryMarker.servicesField]
+        case .policy: ["policy", "value", "managed_by"]
+        case .apiRecord, .drain, .record: [id.kind.rawValue]
+        }
     }
 
     private init(_ json: JSONValue) throws(ParseError) {
@@ -66,6 +79,7 @@ extension SavedEntry {
                 lease = .seconds(Int64(seconds))
             }
             try self.init(instance: instance, id: id?.stringValue, details: details, lease: lease)
+            warnings = RegistrationBody.warnings(about: instance, id: claimedID ?? "")
             try readNodes(json)
         } else if json.member("definition") != nil {
             self.init(kind: try Self.definition(json))
@@ -115,7 +129,9 @@ extension SavedEntry {
         }
         guard let value = json.member("value"), case .object = value else { throw .expected("an object in \"value\"") }
         do throws(RegistryError) {
-            return .policy(service: service.lowercased(), try RoutingPolicy(value))
+            var policy = try RoutingPolicy(value)
+            policy.managedBy = json.member("managed_by")?.stringValue
+            return .policy(service: service.lowercased(), policy)
         } catch {
             throw .invalid(error, in: "policy")
         }
@@ -178,20 +194,15 @@ extension SavedEntry {
             throw .expected("a string in \"instance\".\"status\"")
         }
         // The ID that the server would generate.
-        let id = id ?? SHA256.hex(Array("\(service)/\(type)/\(value)".utf8), digits: 16)
+        let id = id ?? RegistrationBody.derivedID(service: service, type: type, value: value)
         let endpoint = JSONValue.object([("type", .string(type)), ("value", .string(value))])
         var fields = [("service_name", .string(service)), ("instance_id", .string(id)), ("endpoint", endpoint)]
         // Only the HTTP API normalizes the status.
         fields.append(("status", .string(details == nil ? status.uppercased() : status)))
-        var ignored: [String] = []
         for (name, defaultValue) in Self.optionalFields {
             guard let value = instance.member(name), value != defaultValue else { continue }
-            if let warning = LenientField(rawValue: name)?.warning(for: value) {
-                ignored.append(warning)
-            } else {
-                // The server rejects a value of the wrong type.
-                fields.append((name, value))
-            }
+            // The server rejects any other value of the wrong type.
+            if LenientField(rawValue: name)?.problem(with: value) == nil { fields.append((name, value)) }
         }
         let checks: [HealthCheck]
         do throws(RegistryError) {
@@ -203,7 +214,6 @@ extension SavedEntry {
         // As in the HTTP API, an instance that regdns probes needs no heartbeats.
         let isPermanent = lease == .serverDefault && checks.contains(where: \.isActive)
         self.init(kind: .instance(fields, details: details), lease: isPermanent ? .never : lease)
-        warnings = ignored
     }
 
     /// The optional fields of an instance, with their defaults.

@@ -183,7 +183,9 @@ struct SavedEntry: Sendable {
                     ?? [])
         case .apiRecord(let kind, let value): return [(kind.rawValue, value)]
         case .drain(let record): return [("drain", record.exported)]
-        case .policy(let service, let policy): return [("policy", .string(service)), ("value", policy.json)]
+        case .policy(let service, let policy):
+            return [("policy", .string(service)), ("value", policy.json)]
+                + (policy.managedBy.map { [("managed_by", JSONValue.string($0))] } ?? [])
         case .record(let record): return [("record", record.json)]
         }
     }

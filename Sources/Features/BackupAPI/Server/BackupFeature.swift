@@ -3,10 +3,13 @@ package import FeatureAPI
 import History
 package import Settings
 
-/// Serves export, import, backup, restore and undo.
+/// Serves apply, export, import, backup, restore and undo.
 package struct BackupFeature: Feature {
     package static let subcommands: Subcommands = [
-        .data: [UndoCommand.self, BackupCommand.self, RestoreCommand.self, ExportCommand.self, ImportCommand.self]
+        .data: [
+            ApplyCommand.self, UndoCommand.self, BackupCommand.self, RestoreCommand.self, ExportCommand.self,
+            ImportCommand.self,
+        ]
     ]
 
     package init(_ values: SettingValues, plan: inout ServerPlan) {}
@@ -18,9 +21,11 @@ package struct BackupFeature: Feature {
             scopeRules: server.http.scopeRules, externalKeys: server.externalKeys
         )
         api.addRoutes(to: &server.http.routes)
+        ApplyAPI(api: api).addRoutes(to: &server.http.routes)
         server[ChangeHistory.self].map { UndoAPI(api: api, history: $0) }?.addRoutes(to: &server.http.routes)
         // Room for the largest value of the store, even if JSON has to escape every byte.
         server.http.bodyLimits[BackupAPI.importPath] = 10 << 20
         server.http.bodyLimits[BackupAPI.restorePath] = RestoreOperation.bodyLimit
+        server.http.bodyLimits[ApplyAPI.path] = ApplyAPI.bodyLimit
     }
 }

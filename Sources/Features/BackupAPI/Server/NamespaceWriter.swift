@@ -28,7 +28,7 @@ struct NamespaceWriter: Sendable {
 
     /// Explains `RestoredInstance.requiresNode`.
     ///
-    /// - Parameter command: `restore` or `import`.
+    /// - Parameter command: `restore`, `import` or `apply`.
     static func reason(requiring node: String?, command: String) -> String {
         let name = node.map { "node \($0.prefix(256))" } ?? "the instance's node"
         return "only \(name) may run its check of a local address; run the \(command) on that node through its "

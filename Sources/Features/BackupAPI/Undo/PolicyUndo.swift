@@ -55,16 +55,16 @@ struct PolicyUndo: Sendable {
                 return .delete(namespace: namespace, key: key, preconditions: unchanged)
             }
             return .put(
-                namespace: namespace, key: key, value: .bytes(options.json.serialized()), lease: .permanent,
+                namespace: namespace, key: key, value: .bytes(options.storedJSON.serialized()), lease: .permanent,
                 preconditions: unchanged.isEmpty ? [.absent] : unchanged)
         }
     }
 
     /// Takes back a later change from `HistoryEntry.changes`.
     private mutating func rewind(_ change: JSONValue) {
-        func options(_ field: String) -> RoutingPolicy? { change.member(field).flatMap { try? RoutingPolicy($0) } }
+        func options(_ field: String) -> RoutingPolicy? { change.member(field).flatMap { RoutingPolicy(stored: $0) } }
         guard change.text("kind") == "policy", let changed = options("before") ?? options("after"),
-            let part = RoutingPolicy.Part.allCases.first(where: { changed.storedValue(of: $0) != nil })
+            let part = RoutingPolicy.Part.allCases.last(where: { changed.storedValue(of: $0) != nil })
         else { return }
         before[part] = options("before")
         after[part] = before[part]

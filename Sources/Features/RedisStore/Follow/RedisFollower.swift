@@ -32,7 +32,7 @@ final class RedisFollower: Sendable {
     private let hasLoggedDeniedRecords = Atomic(false)
 
     /// A multiple of the parts of a policy, so that no page divides one.
-    private static let pageKeys: Int = 166 * RoutingPolicy.Part.allCases.count
+    private static let pageKeys: Int = 124 * RoutingPolicy.Part.allCases.count
 
     init(
         _ configuration: RedisStoreConfiguration, client: RESPClient, table: InstanceTable, contact: StoreContact,

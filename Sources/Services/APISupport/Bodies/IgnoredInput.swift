@@ -1,4 +1,3 @@
-import Basics
 package import HTTPServer
 package import JSON
 
@@ -7,8 +6,7 @@ package import JSON
 package enum IgnoredInput {
     /// Returns the warning for the invalid value of a field or parameter.
     package static func warning(_ name: String, _ value: JSONValue, expected: String) -> String {
-        let shown: String = value.stringValue ?? String(decoding: value.serialized().prefix(256), as: UTF8.self)
-        return "\(name): invalid value \(PlainText.quoted(shown)), ignored; expected \(expected)"
+        IgnoredField(name, invalid: value, expected: expected).warning
     }
 }
 

@@ -8,8 +8,8 @@ package enum LenientField: String, CaseIterable, Sendable {
     case zeroWeight = "zero_weight"
     case locality
 
-    /// Returns the warning for an invalid value, or nil if the value is valid or absent.
-    package func warning(for value: JSONValue?) -> String? {
+    /// Returns nil if the value is valid or absent.
+    package func problem(with value: JSONValue?) -> IgnoredField? {
         guard let value, value != .null else { return nil }
         let isValid: Bool =
             switch self {
@@ -17,6 +17,6 @@ package enum LenientField: String, CaseIterable, Sendable {
             case .locality: value.stringValue.map { $0.isEmpty || Locality($0) != nil } ?? false
             }
         let expected: String = self == .locality ? Locality.expectedForm : "true or false"
-        return isValid ? nil : IgnoredInput.warning(rawValue, value, expected: expected)
+        return isValid ? nil : IgnoredField(rawValue, invalid: value, expected: expected)
     }
 }

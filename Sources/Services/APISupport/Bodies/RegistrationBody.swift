@@ -1,5 +1,5 @@
 package import HTTPServer
-import JSON
+package import JSON
 package import RegistryStore
 
 /// A validated registration body: Amalgam8's fields and the regdns extensions.
@@ -57,9 +57,7 @@ package struct RegistrationBody: Sendable {
         priority = try SRVField("priority", marker: "zero_priority", in: fields)
         weight = try SRVField("weight", marker: "zero_weight", in: fields)
         locality = fields.any("locality")?.stringValue.flatMap { Locality($0) }
-        fieldWarnings =
-            [leaseWarning, priority.warning, weight.warning].compactMap(\.self)
-            + LenientField.allCases.compactMap { $0.warning(for: fields.any($0.rawValue)) }
+        fieldWarnings = [leaseWarning, priority.warning, weight.warning].compactMap(\.self) + Self.lenient(fields)
         text = try fields.string("text") ?? ""
         answerTTL = try fields.integer("ttl_answer", in: 0...Int64(Int32.max)).map(UInt32.init) ?? 0
         holder = try Self.holder(fields.string("holder"), failing: Self.failed.message)
@@ -113,8 +111,10 @@ package struct RegistrationBody: Sendable {
     }
 
     /// The id: `instance_id`, or the first 16 hexadecimal digits of SHA-256 over service, type and value.
-    package var id: String {
-        instanceID ?? SHA256.hex(Array("\(service)/\(endpointType)/\(endpoint)".utf8), digits: 16)
+    package var id: String { instanceID ?? Self.derivedID(service: service, type: endpointType, value: endpoint) }
+
+    package static func derivedID(service: String, type: String, value: String) -> String {
+        SHA256.hex(Array("\(service)/\(type)/\(value)".utf8), digits: 16)
     }
 
     /// Returns the registration to store under an ID.
@@ -137,6 +137,22 @@ package struct RegistrationBody: Sendable {
 
     /// Returns the `warnings` of the response for the instance that was registered under `id`.
     package func warnings(id: String) -> [String] { unknownFields.warnings(id: id) + fieldWarnings }
+
+    /// Returns the same warnings for a body that need not be valid.
+    package static func warnings(about body: JSONValue, id: String) -> [String] {
+        let fields = JSONMembers(body.objectValue ?? [], failure: failed)
+        let others: [String?] = [
+            try? LeaseSpec(fields).conflictWarning(fields),
+            try? SRVField("priority", marker: "zero_priority", in: fields).warning,
+            try? SRVField("weight", marker: "zero_weight", in: fields).warning,
+        ]
+        return UnknownFields(fields, endpoint: try? fields.object("endpoint")).warnings(id: id)
+            + others.compactMap(\.self) + lenient(fields)
+    }
+
+    private static func lenient(_ fields: JSONMembers) -> [String] {
+        LenientField.allCases.compactMap { $0.problem(with: fields.any($0.rawValue))?.warning }
+    }
 
     /// Returns the store's request for a granted lease, which is nil for a permanent instance.
     package func leaseRequest(milliseconds: Int64?) -> LeaseRequest {

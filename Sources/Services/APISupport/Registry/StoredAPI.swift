@@ -53,6 +53,9 @@ package struct StoredAPI: Hashable, Sendable {
 }
 
 extension Entry {
+    /// The name under which `regdns apply` manages the instance. An etcd client, a source or a lease ends that.
+    package var managedBy: String? { lease == nil && storedValue == nil ? instance?.managedBy : nil }
+
     /// The instance's lease duration in the registry that it is mirrored from, or nil if that is unknown.
     package var mirroredLeaseSeconds: Int64? {
         isFromSource ? instance?.field(named: StoredAPI.eurekaLeaseField)?.int64Value : nil

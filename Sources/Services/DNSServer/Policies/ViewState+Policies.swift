@@ -9,9 +9,9 @@ extension ViewState {
     mutating func applyPolicyChange(_ named: NamedChange) -> Bool {
         let change = named.change
         if change.namespace.kind == .policies {
-            guard let service = (change.current ?? change.previous).flatMap(names.service(ofPolicy:)) else {
-                return false
-            }
+            guard RoutingPolicy.Part(key: change.key) != .manager,
+                let service = (change.current ?? change.previous).flatMap(names.service(ofPolicy:))
+            else { return false }
             if failing.count(of: service) > 0 { unsettled.insert(service) }
             let options: RoutingPolicy? = change.current.flatMap { RoutingPolicy($0) }
             let policy: RoutingPolicy = (tree.policies[service] ?? RoutingPolicy())

@@ -1,5 +1,3 @@
-package import JSON
-
 extension JSONValue {
     /// Whether any string or field name contains U+FFFD, which the parsers substitute for invalid UTF-8.
     package var hasReplacementCharacter: Bool {

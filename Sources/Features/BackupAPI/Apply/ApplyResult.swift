@@ -1,0 +1,35 @@
+import JSON
+
+/// What the server did with one entry, or would do in a dry run.
+struct ApplyResult: Sendable {
+    enum Action: String, CaseIterable, Sendable {
+        case create, change, delete, unchanged, refused
+
+        var isWrite: Bool { self != .unchanged && self != .refused }
+    }
+
+    let action: Action
+    /// Why the entry was refused.
+    var reason: String?
+    /// What a change consists of.
+    var fields: [FieldChange] = []
+
+    static func refused(_ reason: String) -> ApplyResult { ApplyResult(action: .refused, reason: reason) }
+
+    var json: JSONValue {
+        var members: [(String, JSONValue)] = [("action", .string(action.rawValue))]
+        if let reason { members.append(("reason", .string(reason))) }
+        if !fields.isEmpty { members.append(("fields", .array(fields.map(\.json)))) }
+        return .object(members)
+    }
+}
+
+extension ApplyResult {
+    init?(_ json: JSONValue) {
+        guard let action = Action(rawValue: json.text("action")) else { return nil }
+        let fields: [FieldChange] = json.elements("fields").map {
+            FieldChange(name: $0.text("name"), before: $0.member("before") ?? .null, after: $0.member("after") ?? .null)
+        }
+        self.init(action: action, reason: json.member("reason")?.stringValue, fields: fields)
+    }
+}

@@ -1,0 +1,208 @@
+import APISupport
+import Basics
+import Catalog
+import FeatureAPI
+import HTTPServer
+import HealthChecks
+import JSON
+import RegistryStore
+
+/// Makes instances and policies match the entries of a file. It writes only what differs, and only what its manager has
+/// written before.
+struct ApplyWriter: Sendable {
+    /// What one instance or policy should be.
+    enum Target: Sendable {
+        case instance(CatalogInstance)
+        case policy(CatalogPolicy)
+        case noInstance(id: String)
+        case noPolicy(service: String)
+
+        var identity: ApplyItem.Identity {
+            switch self {
+            case .instance(let instance): .instance(id: Array(instance.id.utf8))
+            case .noInstance(let id): .instance(id: Array(id.utf8))
+            case .policy(let policy): .policy(service: Array(policy.service.utf8))
+            case .noPolicy(let service): .policy(service: Array(service.lowercased().utf8))
+            }
+        }
+    }
+
+    private typealias Plan = (result: ApplyResult, intents: [Intent])
+
+    /// Concurrent writes share a disk sync or a round trip to the external store.
+    private static let concurrency: Int = 32
+    private static let unchanged: Plan = (ApplyResult(action: .unchanged), [])
+
+    private let writer: NamespaceWriter
+    /// The name from `--managed-by`, or empty.
+    private let manager: String
+    private let takesOver: Bool
+
+    private var registry: Registry { writer.registry }
+    private var tenant: Namespace { writer.tenant }
+
+    init(_ writer: NamespaceWriter, manager: String, takesOver: Bool) {
+        (self.writer, self.manager, self.takesOver) = (writer, manager, takesOver)
+    }
+
+    /// Throws if the store cannot accept writes at all, or if the token's scope does not cover one.
+    func apply(_ targets: [Target]) async throws(APIError) -> [ApplyResult] {
+        var plans: [Plan] = []
+        for batch in targets.batches(of: Self.concurrency) {
+            for outcome in await batch.concurrentMap({ await outcome(of: $0) }) { plans.append(try outcome.get()) }
+        }
+        // Deletions come last, so they make no room for the writes.
+        let puts: [Intent] = plans.filter { $0.result.action != .delete }.flatMap(\.intents)
+        guard writer.isDryRun, !puts.isEmpty, let error = registry.limitExceeded(by: puts) else {
+            return plans.map(\.result)
+        }
+        let culprits: [RegistryError?] = plans.map { $0.intents.isEmpty ? nil : registry.limitExceeded(by: $0.intents) }
+        guard let first = culprits.firstIndex(where: { $0 != nil }) else {
+            throw APIError(.forbidden, ApplyAPI.failure.message, detail: APIError(error, failing: "").detail)
+        }
+        var results: [ApplyResult] = plans.map(\.result)
+        results[first] = .refused(APIError(culprits[first] ?? error, failing: "").detail)
+        return results
+    }
+
+    private func outcome(of target: Target) async -> Result<Plan, APIError> {
+        func convert(_ error: RegistryError) -> APIError {
+            error == .contended
+                ? ApplyAPI.failure.with(detail: "another client keeps changing it")
+                : APIError(error, failing: ApplyAPI.failure.message)
+        }
+        do throws(APIError) {
+            try await refresh(target)
+            var planned: Plan = Self.unchanged
+            try await registry.update(through: writer.api.writer, mappingErrors: convert) { () throws(APIError) in
+                planned = try plan(target)
+                if ScopedAccess.current?.scope.isReadOnly == false {
+                    try ScopedAccess.require { access throws(RegistryError) in try access.check(planned.intents) }
+                }
+                if planned.result.action == .refused { planned.intents = [] }
+                return writer.isDryRun ? [] : planned.intents
+            }
+            return .success(planned)
+        } catch {
+            if error.retryAfterSeconds != nil || error.message == APIError.permissionDenied { return .failure(error) }
+            return .success((.refused(error.detail.isEmpty ? error.message : error.detail), []))
+        }
+    }
+
+    /// An outdated copy of an external store could make a change look like a repetition.
+    private func refresh(_ target: Target) async throws(APIError) {
+        guard registry.isMirror else { return }
+        func parts(of service: String) -> ([String], Namespace) {
+            let keys: [[UInt8]] = RoutingPolicy.Part.allCases.map { RoutingPolicy.key(of: service, part: $0) }
+            return (keys.map { String(decoding: $0, as: UTF8.self) }, tenant.with(.policies))
+        }
+        let (ids, namespace): ([String], Namespace) =
+            switch target {
+            case .instance(let instance): ([instance.id], tenant)
+            case .noInstance(let id): ([id], tenant)
+            case .policy(let policy): parts(of: policy.service)
+            case .noPolicy(let service): parts(of: service)
+            }
+        try await writer.api.writer.fetchMissing(ids, in: namespace, failing: ApplyAPI.failure.message)
+    }
+
+    // MARK: Planning
+
+    private func plan(_ target: Target) throws(APIError) -> Plan {
+        switch target {
+        case .instance(let instance): return try plan(instance)
+        case .policy(let policy): return try plan(policy)
+        case .noInstance(let id):
+            guard let entry = registry.entry(namespace: tenant, id: id), entry.managedBy == manager else {
+                return Self.unchanged
+            }
+            return (ApplyResult(action: .delete), [.delete(entry)])
+        case .noPolicy(let service):
+            guard registry.policy(of: service, in: tenant)?.managedBy == manager else { return Self.unchanged }
+            return (ApplyResult(action: .delete), RoutingPolicy.delete(of: service, in: tenant))
+        }
+    }
+
+    private func plan(_ wanted: CatalogInstance) throws(APIError) -> Plan {
+        var registration: Registration = wanted.registration.withDefault(region: registry.region)
+        registration.instance = registration.instance.map { $0.replacing(status: $0.status.uppercased()) }
+        registration.instance?.managedBy = manager
+        if registration.ttl == 0 { registration.ttl = writer.api.health.ttl(for: wanted.checks) }
+
+        let holder: Entry? = registry.entry(namespace: tenant, id: wanted.id)
+        // The etcd store moves an instance to its hidden key while it must not resolve.
+        let hidden: [UInt8] = registry.layout.hiddenKey(service: wanted.service, id: wanted.id)
+        let key: [UInt8] =
+            holder?.key == hidden ? hidden : registry.layout.primaryKey(service: wanted.service, id: wanted.id)
+        let atKey: Entry? = registry.entry(namespace: tenant, key: key)
+        var result = ApplyResult(action: .create)
+        if let current = holder ?? atKey {
+            result = change(changes(from: current, to: registration, checks: wanted.checks), of: current.managedBy)
+            guard result.action != .unchanged else { return Self.unchanged }
+        }
+        for case let entry? in [holder, atKey] where entry.managedBy != manager && !takesOver {
+            result = refusal(of: entry.managedBy, otherwise: entry.sourceOrigin.map { "the \($0.source) source" })
+        }
+        switch try writer.admit(wanted.checks, runBy: nil, home: nil, as: registration) {
+        case .requiresNode(let node):
+            return (.refused(NamespaceWriter.reason(requiring: node, command: "apply")), [])
+        case .write(let admitted, _, _):
+            return (
+                result,
+                Intent.put(.registration(admitted), at: key, in: tenant, lease: .permanent, over: holder ?? atKey)
+            )
+        }
+    }
+
+    private func changes(from entry: Entry, to wanted: Registration, checks: [HealthCheck]) -> [FieldChange] {
+        func fields(_ registration: Registration?, origin: String, lease: String) -> JSONValue {
+            let own: JSONValue? = registration.map { CatalogInstance.json(of: $0, checks: []) }
+            // The ID is what both have in common, even if only one of them would derive it.
+            let listed: [(String, JSONValue)] = own?.objectValue?.filter { $0.0 != "instance_id" } ?? []
+            return .object([("status", "UP")] + listed + [("source", .string(origin)), ("lease", .string(lease))])
+        }
+        let origin: String? = entry.storedValue == nil ? entry.instance?.origin : nil
+        let lease: String? = entry.lease.map { "\((registry.lease($0)?.lengthMilliseconds ?? 0) / 1_000)s" }
+        let storedChecks: [HealthCheck] = entry.health?.checks ?? []
+        var (stored, wanted): (Registration?, Registration) = (entry.registration, wanted)
+        // A TTL that only follows the checks is no change of its own.
+        if stored?.ttl == writer.api.health.ttl(for: storedChecks), wanted.ttl == writer.api.health.ttl(for: checks) {
+            stored?.ttl = 0
+            wanted.ttl = 0
+        }
+        return FieldChange.all(
+            from: fields(stored, origin: origin ?? SkyDNSMessage.etcdOrigin, lease: lease ?? "never"),
+            to: fields(wanted, origin: InstanceDetails.httpOrigin, lease: "never"))
+            + FieldChange.all(from: storedChecks, to: checks)
+    }
+
+    private func plan(_ wanted: CatalogPolicy) throws(APIError) -> Plan {
+        guard wanted.policy.failoverSites.isEmpty || tenant == .default else {
+            return (.refused("site_failover: only the default namespace can use other sites"), [])
+        }
+        var result = ApplyResult(action: .create)
+        if let current = registry.policy(of: wanted.service, in: tenant) {
+            result = change(FieldChange.all(from: current.json, to: wanted.policy.json), of: current.managedBy)
+            guard result.action != .unchanged else { return Self.unchanged }
+            if current.managedBy != manager, !takesOver { result = refusal(of: current.managedBy) }
+        }
+        var policy: RoutingPolicy = wanted.policy
+        policy.managedBy = manager
+        return (result, try writer.put(policy, of: wanted.service))
+    }
+
+    // MARK: Managers
+
+    /// Without a name there is nothing to remember, so an entry that already matches stays with whoever wrote it.
+    private func change(_ fields: [FieldChange], of current: String?) -> ApplyResult {
+        guard !fields.isEmpty || current != manager && !manager.isEmpty else { return Self.unchanged.result }
+        let adoption = FieldChange(
+            name: "managed_by", before: current.map(JSONValue.string) ?? .null, after: .string(manager))
+        return ApplyResult(action: .change, fields: fields + (current == manager ? [] : [adoption]))
+    }
+
+    private func refusal(of current: String?, otherwise author: String? = nil) -> ApplyResult {
+        let owner: String? = current.map { $0.isEmpty ? "an apply without --managed-by" : "--managed-by \($0)" }
+        return .refused("it belongs to \(owner ?? author ?? "a client"); add --take-over to make it yours")
+    }
+}

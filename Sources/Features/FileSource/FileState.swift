@@ -1,0 +1,59 @@
+import Catalog
+import Discovery
+import RegistryStore
+
+/// What is known about one catalog file, from its latest content and the earlier ones.
+///
+/// A mistake must not take an instance out of DNS, so the file removes nothing until the mistake is fixed.
+struct FileState: Sendable {
+    let path: String
+    let namespace: Namespace
+    /// The last content that parsed.
+    private(set) var content: SourceFile?
+    /// The error from the latest read, if it failed.
+    private(set) var parseError: CatalogProblem?
+    /// The instances that only an earlier content lists. Nil unless the content has a mistake.
+    private var retained: [SourceItem]?
+    /// The incomplete entries that no edit has added, and that therefore are no mistake.
+    private var tolerated: Set<[UInt8]>?
+    /// False until the file has been read without a mistake. The registry may hold its instances from before a restart.
+    private var knowsInstances: Bool = false
+
+    init(path: String, namespace: Namespace) { (self.path, self.namespace) = (path, namespace) }
+
+    mutating func update(to file: SourceFile) {
+        let previous: [SourceItem] = items
+        let hasMistake: Bool = file.invalidEntries.contains {
+            !$0.isIncomplete || tolerated?.contains($0.text) == false
+        }
+        (content, parseError) = (file, nil)
+        if hasMistake {
+            let listed: Set<String> = Set(file.items.map(\.id))
+            retained = previous.filter { !listed.contains($0.id) }
+            tolerated = tolerated ?? Set(file.invalidEntries.map(\.text))
+        } else {
+            (retained, tolerated, knowsInstances) = (nil, Set(file.invalidEntries.map(\.text)), true)
+        }
+    }
+
+    mutating func fail(with error: CatalogProblem) { parseError = error }
+
+    /// The problem that makes `check-config` fail.
+    var error: CatalogProblem? { parseError ?? content?.invalidEntries.first { !$0.isIncomplete }?.problem }
+
+    var reading: SourceReading {
+        var reading = SourceReading(items: items, unknown: knowsInstances ? nil : namespace)
+        let remedy: String = "keeping its previous instances until it is fixed"
+        if let parseError {
+            reading.warnings = ["\(parseError.location(in: path)): \(parseError.error); \(remedy)"]
+        } else {
+            let effect: String = retained == nil ? "skipped the entry" : "skipped the entry, and the file is \(remedy)"
+            reading.warnings = (content?.invalidEntries ?? []).map {
+                "\($0.problem.location(in: path)): \($0.problem.error); \(effect)"
+            }
+        }
+        return reading
+    }
+
+    private var items: [SourceItem] { (content?.items ?? []) + (retained ?? []) }
+}
