@@ -22,6 +22,7 @@ slow_regdns_suites=(
 )
 # The conformance files that only `make test-long` runs, because they are slow or need the binary of a release.
 slow_files=(
+    apply/test_upgrade
     authoritative/test_{dnssec_keys,dnssec_sources,dynamic_records,transfer_secondaries}
     backup/test_round_trip
     changes/test_{browser,pod_id_upgrades,upgrade}
@@ -63,11 +64,13 @@ quick_lanes=(
     'released xdp archive sites/test_failover changes/test_instance_properties'
     'skydns amalgam8 compliance routing changes/test_concurrent_edits'
 )
+quick_lanes[0]+=' apply/test_api,test_files,test_idempotence,test_output,test_ownership,test_validation'
 more_lanes=(
     "malformed manual $(files_of health) monitoring kubernetes amalgam8-clients $(files_of authoritative) outages"
     "openapi redis eureka consul resolver crash docker credentials $(files_of integrations) $(files_of backup)"
 )
 more_lanes[0]+=" $(files_of locality)"
+more_lanes[0]+=" $(files_of apply apply/test_{api,files,idempotence,output,ownership,validation})"
 more_lanes[1]+=" membership $(files_of changes changes/test_{concurrent_edits,instance_properties})"
 more_lanes[1]+=" $(files_of sites sites/test_failover)"
 
@@ -76,7 +79,7 @@ more_lanes[1]+=" $(files_of sites sites/test_failover)"
 unretried_tests='^((Backup|Fuzzing|Memberlist|Persistence|Simulation)Tests\.'
 unretried_tests+='|ReplicationTests\.(Joining|Overflow|Preservation|Rejoin|Replicator)Tests/'
 unretried_tests+='|RegdnsTests\.(BackupRestore|Data|ExportImport|FullDisk|LosslessExport)Tests/)'
-unretried_suites='^(backup|crash|malformed|openapi|routing)(/|$)'
+unretried_suites='^(backup|crash|malformed|openapi|routing)(/|$)|^apply(/.*test_random_edits|$)'
 # In other files, a test counts as a check for lost data if its name or title has one of these words, ignoring case.
 lost_data_words='restart|restor|surviv|reopen|persist|kill -9|life: kept'
 # Nothing is retried after output like this.
