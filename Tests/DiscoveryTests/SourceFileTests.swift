@@ -178,9 +178,10 @@ struct SourceFileTests {
             - {service_name: a, endpoint: 'b:1', instance_id: one, text: hello}
             - {service_name: a, endpoint: 'b:2', instance_id: one}
             - {service_name: a, endpoint: 'b:3', instance_id: [x], text: {}, ttl: soon, lease: 5}
+            - {service_name: a, endpoint: 'b:3'}
             """, .yaml)
-        #expect(file.items.map(\.id.count) == [3, 16, 16] && file.items.first?.registration.text == "hello")
-        #expect(file.invalidEntries.isEmpty && file.warnings.count == 6)
+        #expect(file.items.map(\.id.count) == [3, 16, 16, 16] && file.items.first?.registration.text == "hello")
+        #expect(file.invalidEntries.isEmpty && file.warnings.count == 7)
     }
 
     /// Each step is a file's entries, and the services that it then registers. `?` marks a namespace that is retained.

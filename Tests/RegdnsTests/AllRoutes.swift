@@ -62,6 +62,7 @@ enum AllRoutes {
             registry: registry, writer: writer, health: health, leases: LeasePolicy(), clock: clock, isOpen: false,
             sections: [.consul: consul])
         backups.addRoutes(to: &table)
+        ApplyAPI(api: backups).addRoutes(to: &table)
         let history = ChangeHistory(
             of: registry, limits: HistoryLimits(directory: nil, maxBytes: 1 << 20, memoryBytes: 16 << 20), clock: clock,
             logger: logger, ticketKey: .shared)
@@ -89,6 +90,6 @@ enum AllRoutes {
         "OpenAPIHandler.swift", "EtcdTenants+HTTP.swift", "EurekaAPI.swift", "LookupAPI.swift", "OperationsAPI.swift",
         "SSDPAPI.swift", "BackupAPI.swift", "HealthAPI.swift", "PoliciesAPI.swift",
         "RecordsAPI.swift", "InstanceLists.swift", "PrometheusAPI.swift", "RevocationAPI.swift", "ServicesAPI.swift",
-        "ChangeHistory+Routes.swift", "UndoAPI.swift", "ExportAPI.swift",
+        "ChangeHistory+Routes.swift", "UndoAPI.swift", "ExportAPI.swift", "ApplyAPI.swift",
     ]
 }

@@ -87,6 +87,7 @@ struct OutputPageTests {
         _ = try await watch.line(beginning: #"{"event":"ready""#)
         let broken = try folder.write(
             "in", #"{"format":"regdns registrations","version":1}"# + "\n{}\n{\"key\":\"/a\"}\n")
+        let catalog = try folder.write("catalog.yaml", "policies: [{service: db}]")
         let further = [
             "--tag", "a", "--priority", "1", "--weight", "2", "--text", "t", "--ttl", "9", "--metadata", "{}",
             "--locality", "a",
@@ -122,7 +123,8 @@ struct OutputPageTests {
             ("delete", ["delete", "nobody"], 1), ("undefine", ["undefine", "web"], 0),
             ("kv put", ["kv", "put", "a", "1"], 0), ("kv get", ["kv", "get", "a"], 0),
             ("kv delete", ["kv", "delete", "a"], 0), ("namespaces", ["namespaces"], 0),
-            ("history", ["history"], 0), ("undo", ["undo", first.text("id"), "--dry-run"], 0),
+            ("apply", ["apply", catalog], 0), ("history", ["history"], 0),
+            ("undo", ["undo", first.text("id"), "--dry-run"], 0),
             ("keys rotate", ["keys", "rotate", "--old", old, "--new", new], 0),
         ] as [(String, [String], Int32)] {
             let target = command == "lookup" ? ["--dns", server.dns] : ["--server", server.http]

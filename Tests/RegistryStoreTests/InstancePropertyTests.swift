@@ -24,8 +24,8 @@ struct InstancePropertyTests {
             read: { $0.instance?.statusOverride }),
         Property(
             testDescription: "type", set: { $0.instance?.lastAction = "MODIFIED" }, read: { $0.instance?.lastAction }),
-        Property(testDescription: "manager", set: { $0.instance?.managedBy = "a" }, read: { $0.instance?.managedBy }),
         Property(testDescription: "dirty", set: { $0.instance?.lastDirty = 7 }, read: { $0.instance?.lastDirty }),
+        Property(testDescription: "manager", set: { $0.instance?.managedBy = "a" }, read: { $0.instance?.managedBy }),
         Property(
             testDescription: "API fields", set: { $0.instance?.apiFields = [("Agent", true)] },
             read: { $0.instance?.apiFields }),

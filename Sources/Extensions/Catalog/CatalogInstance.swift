@@ -39,9 +39,23 @@ package struct CatalogInstance: Sendable {
             let expected: String = "expected \(Self.statuses.joined(separator: ", "))"
             problems.append(CatalogProblem("status: unknown value \(PlainText.quoted(body.status)); \(expected)"))
         }
+        if let problem = registration.host.listenAddressProblem {
+            problems.append(CatalogProblem("endpoint: \(problem); write an address that clients can reach"))
+        }
         if registration.instance?.endpointType != "user", case .unusable(let reason) = EndpointAddress(endpoint) {
             let remedy: String = "fix it, or set the type user if it need not resolve"
             problems.append(CatalogProblem("endpoint: \(PlainText.quoted(endpoint)): \(reason); \(remedy)"))
+        }
+    }
+
+    /// Decodes an entry for `regdns apply`, which has the limits of a registration.
+    package init(applying json: JSONValue, problems: inout [CatalogProblem]) throws(CatalogProblem) {
+        try self.init(json, problems: &problems)
+        do throws(APIError) {
+            try RegistrationBody.checkSizes(
+                service: service, endpoint: endpoint, metadata: registration.instance?.metadata)
+        } catch {
+            throw CatalogProblem(error.detail.replacing("service name", with: "service_name"))
         }
     }
 

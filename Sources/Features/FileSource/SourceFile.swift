@@ -40,7 +40,7 @@ struct SourceFile: Sendable {
     ) throws(CatalogProblem) {
         let file = try CatalogFile(parsing: bytes, format: format, readsPolicies: false)
         for problem in file.problems { warn(problem) }
-        var explicitIDs: Set<String> = []
+        var (explicitIDs, ids): (Set<String>, Set<String>) = ([], [])
         for item in file.instances ?? [] {
             var problems: [CatalogProblem] = []
             do throws(CatalogProblem) {
@@ -52,6 +52,10 @@ struct SourceFile: Sendable {
                     problems.append(
                         CatalogProblem(
                             IgnoredField("instance_id", "used by an earlier entry", remedy: "choose another")))
+                }
+                if !ids.insert(id).inserted {
+                    problems.append(
+                        CatalogProblem("duplicate instance \(instance.service) \(instance.endpoint); remove one"))
                 }
                 let registration: Registration = try Self.registration(of: instance, id: id, targetPolicy)
                 items.append(SourceItem(namespace: namespace, registration: registration))

@@ -739,7 +739,9 @@ paths:
                 type: object
                 additionalProperties: false
                 required: [results]
-                properties: {results: {type: array, items: {$ref: '#/components/schemas/ApplyResult'}}}
+                properties:
+                  results: {type: array, items: {$ref: '#/components/schemas/ApplyResult'}}
+                  room: {type: integer, description: 'How many more instances fit in the namespace; present only with --namespace-capacity, which a dry run does not check'}
   /api/v1/backup:
     get:
       operationId: Backup
@@ -1750,12 +1752,13 @@ components:
       additionalProperties: false
       required: [service_name, endpoint]
       properties:
-        service_name: {type: string, minLength: 1, description: 'Service name'}
+        service_name: {type: string, minLength: 1, maxLength: 64, description: 'Service name'}
         endpoint:
           description: 'The address of the instance. A string is HOST:PORT, which has the type tcp, or an http or https URL'
           anyOf:
             - &address
               type: string
+              maxLength: 128
               pattern: '^([A-Za-z-][A-Za-z0-9+.-]*://[\s\S]+|([A-Za-z0-9._-]+|\[[0-9A-Fa-f:.]+\])(:[0-9]+)?|[0-9A-Fa-f.]*:[0-9A-Fa-f.]*:[0-9A-Fa-f:.]*)$'
               description: 'HOST:PORT, a host or a URL'
             - $ref: '#/components/schemas/CatalogEndpoint'
@@ -1766,7 +1769,7 @@ components:
           examples: [UP, STARTING, OUT_OF_SERVICE, DOWN]
           description: 'UP (the default), STARTING, OUT_OF_SERVICE or DOWN. Only UP instances resolve'
         tags: {<<: *tags, items: {type: string}}
-        metadata: {description: 'Any JSON value'}
+        metadata: {description: 'Any JSON value of at most 1,024 bytes'}
         priority: *exact-priority
         weight: *exact-weight
         locality: *locality
@@ -1781,7 +1784,7 @@ components:
       required: [value]
       properties:
         type: {type: [string, 'null'], examples: [tcp, udp, http, https, user], description: 'tcp (the default), udp, http, https, user or any other word'}
-        value: {type: string, minLength: 1, description: 'HOST:PORT, a host or a URL. With the type user, any text'}
+        value: {type: string, minLength: 1, maxLength: 128, description: 'HOST:PORT, a host or a URL. With the type user, any text'}
       anyOf:
         - properties: {value: *address}
         - {required: [type], properties: {type: {const: user}}}
@@ -1824,6 +1827,7 @@ components:
       properties:
         action: {enum: [create, change, delete, unchanged, refused], description: 'The outcome'}
         reason: {type: string, description: 'Why the item was refused'}
+        warnings: {type: array, items: {type: string}, description: 'In a dry run, the effects that the fields do not show'}
         fields:
           type: array
           description: 'The fields that differ; present only for change. Header values and bodies of checks are never included'

@@ -78,7 +78,7 @@ extension StoreCore {
     private func capacityUsed(by current: Entry, over previous: Entry?, in index: NamespaceIndex) -> Int? {
         if current.isVisibleInstance {
             if let previous, previous.isVisibleInstance, !previous.isFromSource { return nil }
-            return index.byID.count - catalogs.count(in: index.namespace)
+            return clientInstanceCount(in: index)
         }
         if let previous, !previous.isVisibleInstance { return nil }
         switch index.namespace.kind {
@@ -89,6 +89,8 @@ extension StoreCore {
         default: return nil
         }
     }
+
+    func clientInstanceCount(in index: NamespaceIndex) -> Int { index.byID.count - catalogs.count(in: index.namespace) }
 
     /// The keys of clients among an API's records.
     private static let paths = KeyRange(prefix: [UInt8(ascii: "/")])

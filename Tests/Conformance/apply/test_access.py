@@ -63,8 +63,10 @@ class Tokens(ApplyTest):
 
     def test_an_export_with_a_read_only_token(self):
         self.sync(self.node, "team", [entry("web-1")], [POLICY], *self.token("shop"), created=2)
-        exported = self.exported(self.node, *self.token("shop", "--read-only"))
-        self.assertEqual([len(each) for each in exported], [1, 1])
+        # As in every export, a scoped token gets only the services that it names.
+        result = self.succeed(self.node, "export", "--catalog", *self.token("shop", "--read-only"))
+        self.assertIn("only the services that the token names", result.stderr)
+        self.assertNotIn("token", self.succeed(self.node, "export", "--catalog", *self.token("shop")).stderr)
 
     def test_no_token(self):
         self.assert_denied(self.catalog([entry("web-1")]), naming=["token"])

@@ -6,7 +6,7 @@ import subprocess
 
 from changes.support import srv
 from servers import wait_for
-from support import ApplyTest, catalog_text, entry, instances, policies
+from support import ApplyTest, catalog_text, entry, instances, policies, run
 
 DB = {"service_name": "db", "endpoint": {"value": "10.0.0.1:5432"}}
 WEB = {"service_name": "web", "endpoint": {"value": "10.0.1.1:80"}}
@@ -121,6 +121,13 @@ class Import(ApplyTest):
             result = self.succeed(node, "import", *flags, stdin=self.lines(check=[{"type": "ttl", "ttl": "1h"}]))
             self.assertRegex(result.stderr, r"\bcheck\b.*did you mean 'checks'")
         self.assertEqual(node.addresses("db"), ["10.0.0.1"])
+
+    def test_typos_outside_an_instance(self):
+        lines = [HEADER, {"drain": {"host": "10.0.0.1", "raeson": "x"}, "tll": 5}]
+        lines.append({"policy": "db", "value": {"wieghted": True}})
+        errors = run(self.server(), "import", stdin="".join(f"{json.dumps(line)}\n" for line in lines)).stderr
+        for pattern in ("raeson: unknown field.*'reason'", "tll: unknown field", "(?m)\"wieghted\"; .*'weighted'\\?$"):
+            self.assertRegex(errors, pattern)
 
     def test_known_fields_get_none(self):
         fields = {"weight": 1, "zero_weight": True, "locality": "eu/a", "text": "t", "ttl_answer": 5, "tags": ["a"]}

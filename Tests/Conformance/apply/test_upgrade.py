@@ -73,7 +73,9 @@ class Previous(ApplyTest):
             self.succeed(node.start(), "backup", backup)
         other = self.server()
         self.succeed(other, "restore", backup)
-        self.assertEqual(self.owned(other, "team"), {"web-1", "web-2", "policy web"})
+        # The old release does not save the manager of a policy, which must then be taken over again.
+        self.assertEqual(self.owned(other, "team"), {"web-1", "web-2"})
+        self.sync(other, "team", ENTRIES, POLICIES, "--take-over", changed=1, unchanged=2)
 
     def test_the_command_against_an_old_server(self):
         with self.old():

@@ -116,7 +116,8 @@ class Validation(ApplyTest):
         files = {
             "field.yaml": (f"instances:\n- {{{DB}, weight: 1, weight: 2}}\n", 2, "weight"),
             "field.json": (document, 2, "weight"),
-            "list.yaml": (f"instances:\n{VALID}\ninstances: []\n", 3, "instances"),
+            # As in the configuration file, a repeated YAML key is reported where it first appears.
+            "list.yaml": (f"instances:\n{VALID}\ninstances: []\n", 1, "instances"),
             "list.json": ('{"instances": [],\n"instances": []}', 2, "instances"),
             "policy.yaml": ("policies:\n- {service: db, failover: true, failover: false}\n", 2, "failover"),
         }

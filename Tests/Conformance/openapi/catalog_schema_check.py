@@ -71,7 +71,7 @@ VALID = [
     instance(", ".join(f"{name}: null" for name in OPTIONAL_FIELDS)),
     instance("status: DOWN"),
     instance("status: starting"),
-    instance(f"metadata: {'x' * 1025}", endpoint=f"{{type: user, value: {'x' * 129}}}", service="x" * 65),
+    instance(f"metadata: {'x' * 1000}", endpoint=f"{{type: user, value: {'x' * 128}}}", service="x" * 64),
     policy("failover: null"),
     "policies: [{service: 404}]",
 ]
@@ -89,6 +89,7 @@ INVALID = [
     instance(endpoint="{type: tcp, value: any text}"),
     instance(endpoint="{value: '10.0.0.1', port: 5432}"),
     *map(instance, ("wieght: 1", "ttl: 30", "lease: 30s", "lease: 30", "zero_weight: true", "holder: a")),
+    instance("weight: 1", service="x" * 65),
     *map(instance, ("status: HEALTHY", "weight: -1", "priority: 65536", "weight: 1.5", "ttl_answer: -1")),
     *map(instance, ("tags: v1", "tags: [[v1]]", "tags: [null]", "locality: a/b/c")),
     instance(f"instance_id: {'x' * 256}"),

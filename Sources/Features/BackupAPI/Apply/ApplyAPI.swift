@@ -49,7 +49,9 @@ struct ApplyAPI: Sendable {
             NamespaceWriter(
                 api: api, tenant: invocation.namespace, isLocalClient: invocation.call.isFromLocalProgram,
                 isDryRun: isDryRun), manager: name ?? "", takesOver: try flag("take_over"))
-        return .json(.ok, ["results": .array(try await writer.apply(targets).map(\.json))])
+        var fields: [(String, JSONValue)] = [("results", .array(try await writer.apply(targets).map(\.json)))]
+        if let room = api.registry.instanceRoom(in: invocation.namespace) { fields.append(("room", .integer(room))) }
+        return .json(.ok, .object(fields))
     }
 
     private static func targets(in body: [UInt8], mayPrune: Bool) throws(APIError) -> [ApplyWriter.Target] {
@@ -79,7 +81,7 @@ struct ApplyAPI: Sendable {
                     targets.append(
                         list == "policies"
                             ? .policy(try CatalogPolicy(entry))
-                            : .instance(try CatalogInstance(entry, problems: &problems)))
+                            : .instance(try CatalogInstance(applying: entry, problems: &problems)))
                     if let problem = problems.first { throw problem }
                 } catch {
                     throw failure.with(detail: "\(list)[\(index)]: \(error.error)")

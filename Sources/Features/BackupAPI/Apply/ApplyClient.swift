@@ -11,9 +11,18 @@ struct ApplyClient: Sendable {
     /// Keeps a request small enough for a server with little memory. A larger entry is sent alone.
     private static let batchBytes: Int = 256 << 10
 
+    /// How long deletions wait for the first results of the checks of new instances.
+    private static let checkTimeout: Duration = .seconds(30)
+
     var server: PinnedServer
     let manager: String?
     let takesOver: Bool
+    /// How many more instances the namespace could hold at the latest response. Nil if there is no limit.
+    private(set) var room: Int?
+
+    init(server: PinnedServer, manager: String?, takesOver: Bool = false) {
+        (self.server, self.manager, self.takesOver) = (server, manager, takesOver)
+    }
 
     /// Returns the instances and policies that the manager has, as deletions.
     func managedItems() async throws -> [ApplyItem] {
@@ -30,8 +39,52 @@ struct ApplyClient: Sendable {
         return items
     }
 
+    /// Waits until each service that is about to lose instances has a healthy new one, or their checks have failed.
+    ///
+    /// - Returns: The services whose new instances are not healthy.
+    func awaitReplacements(among written: [ApplyItem], of deletions: [ApplyItem]) async throws(UserError) -> [String] {
+        let deadline: ContinuousClock.Instant = .now + Self.checkTimeout
+        let created = Dictionary(grouping: written.filter { $0.result.action == .create }, by: \.service)
+        var unhealthy: [String] = []
+        for service in Set(deletions.filter { $0.instance != nil }.map(\.service)).sorted() {
+            let ids: [String] = created[service]?.compactMap(\.instance?.id) ?? []
+            var isServed: Bool = ids.isEmpty
+            for id in ids where !isServed { isServed = try await becomesHealthy(id, before: deadline) }
+            if !isServed { unhealthy.append(service) }
+        }
+        return unhealthy
+    }
+
+    private func becomesHealthy(_ id: String, before deadline: ContinuousClock.Instant) async throws(UserError) -> Bool
+    {
+        while true {
+            let path: String = "/api/v1/instances/\(PercentEncoding.part(id))"
+            let reply: HTTPReply = try await server.api.call { _ throws(RegdnsError) in
+                try await server.link.send(.GET, path)
+            }
+            guard let health = (try? server.api.document(reply))?.member("health") else { return true }
+            // A TTL check waits for its client, which may never report.
+            let isProbing: Bool = health.elements("checks").contains {
+                $0.member("pending") == true && $0.text("type") != "ttl"
+            }
+            guard isProbing, ContinuousClock.now < deadline, (try? await Task.sleep(for: .milliseconds(100))) != nil
+            else { return health.text("state") != "critical" }
+        }
+    }
+
+    /// Returns why the policies of these services cannot work, as far as the server reports it.
+    func policyWarnings(of services: Set<String>) async -> [String] {
+        guard !services.isEmpty else { return [] }
+        var warnings: [String] = []
+        try? await server.objects("/api/v1/policies?explain=true", .within(1)) { json in
+            guard services.contains(json.text("service")) else { return }
+            warnings += json.strings("warnings").map { "policy \(json.text("service")): \($0)" }
+        }
+        return warnings
+    }
+
     /// Sends the items in order, and passes each with its result to `handle`. It sends one request even without items.
-    func send(_ items: [ApplyItem], isDryRun: Bool, _ handle: (ApplyItem) -> Void) async throws(UserError) {
+    mutating func send(_ items: [ApplyItem], isDryRun: Bool, _ handle: (ApplyItem) -> Void) async throws(UserError) {
         var (batch, bytes): ([ApplyItem], Int) = ([], 0)
         for item in items {
             if batch.count == ApplyAPI.batchLimit || !batch.isEmpty && bytes + item.text.count > Self.batchBytes {
@@ -44,7 +97,7 @@ struct ApplyClient: Sendable {
         try await send(batch: batch, isDryRun: isDryRun).forEach(handle)
     }
 
-    private func send(batch: [ApplyItem], isDryRun: Bool) async throws(UserError) -> [ApplyItem] {
+    private mutating func send(batch: [ApplyItem], isDryRun: Bool) async throws(UserError) -> [ApplyItem] {
         // In the order of the results.
         let lists: [[ApplyItem]] = [true, false].flatMap { isListed in
             [true, false].map { isInstance in
@@ -68,7 +121,9 @@ struct ApplyClient: Sendable {
                 why: "runs an earlier release, which does not support apply", remedy: "use an upgraded node")
         }
         try server.accept(reply)
-        let results: [ApplyResult] = try server.api.document(reply).elements("results").compactMap(ApplyResult.init)
+        let document: JSONValue = try server.api.document(reply)
+        let results: [ApplyResult] = document.elements("results").compactMap(ApplyResult.init)
+        room = document.member("room")?.int64Value.map { Int($0) }
         guard results.count == batch.count else {
             throw server.api.unexpected(reply, "does not have a result for each entry")
         }

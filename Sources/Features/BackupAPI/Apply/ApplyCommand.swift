@@ -1,7 +1,6 @@
 import ArgumentParser
 import Basics
 import CommandSupport
-import JSON
 import RegistryClient
 import ServerRuntime
 import Settings
@@ -20,8 +19,6 @@ struct ApplyCommand: AsyncParsableCommand {
             The exit status is 2 if a file is invalid, and 1 if the server refuses an entry.
             """,
             examples: "regdns apply services.yaml --dry-run", "regdns apply services/ --managed-by shop --prune"))
-
-    private static let maxPrintedProblems: Int = 100
 
     @Argument(
         help: ArgumentHelp("A file, a directory to search for files, or - for standard input.", valueName: "PATH"),
@@ -48,7 +45,7 @@ struct ApplyCommand: AsyncParsableCommand {
     func run() async throws {
         try checkFlags()
         let input = try await CatalogInput(paths: paths)
-        try Self.fail(for: input.problems, status: .usage, effect: "nothing was written")
+        try ApplyReport.fail(for: input.problems, status: .usage, effect: "nothing was written")
         let api: APIClient = try client.api()
         var server = ApplyClient(server: try await BackupClient(api).server, manager: managedBy, takesOver: takeOver)
         var planned: [ApplyItem] = []
@@ -57,16 +54,35 @@ struct ApplyCommand: AsyncParsableCommand {
         if !unlisted.isEmpty { try await server.send(unlisted, isDryRun: true) { planned.append($0) } }
 
         let due: [ApplyItem] = planned.filter(\.result.action.isWrite)
-        let isRefused: Bool = planned.contains { $0.result.action == .refused }
-        let change: UndoableChange? = due.isEmpty || isRefused ? nil : try await prepare(due, api)
-        guard let change, !isDryRun, !failsOnDifference else {
-            try report(planned, isDryRun: isDryRun || failsOnDifference || isRefused, effect: "nothing was written")
-            if failsOnDifference, !due.isEmpty { throw ExitStatus.refused }
-            return
+        let (onlyReports, report): (Bool, ApplyReport) = (isDryRun || failsOnDifference, ApplyReport(planned))
+        guard !report.isRefused else {
+            report.print(as: client.format, onlyReports ? .dryRun : .refused)
+            return try ApplyReport.fail(for: report.refusals, status: .refused, effect: "nothing was written")
         }
-        server.server.link.historyTicket = change.ticket
-        try await change.run { _ in try await write(due, besides: planned.filter { !$0.result.action.isWrite }, server)
+        try checkRoom(server.room, for: due)
+        ApplyReport.printErrors(report.warnings)
+        let change: UndoableChange? = due.isEmpty ? nil : try await prepare(due, api)
+        if let change, !onlyReports {
+            server.server.link.historyTicket = change.ticket
+            let unchanged: [ApplyItem] = planned.filter { !$0.result.action.isWrite }
+            try await change.run { _ in try await write(due, besides: unchanged, to: &server) }
+        } else {
+            report.print(as: client.format, onlyReports ? .dryRun : .written)
         }
+        // The server explains only the policies that it has.
+        let policies: [ApplyItem] = planned.filter { $0.instance == nil && !(onlyReports && $0.result.action.isWrite) }
+        ApplyReport.printErrors(await server.policyWarnings(of: Set(policies.map(\.service))))
+        if failsOnDifference, !due.isEmpty { throw ExitStatus.refused }
+    }
+
+    private func checkRoom(_ room: Int?, for due: [ApplyItem]) throws(UserError) {
+        let count: Int = due.count { $0.instance != nil && $0.result.action == .create }
+        guard let room, count > room else { return }
+        let deletes: Bool = due.contains { $0.instance != nil && $0.result.action == .delete }
+        throw UserError(
+            .refused, what: "apply",
+            why: "would create \(count) of the instances, but the namespace has room for \(room)",
+            remedy: "raise --namespace-capacity" + (deletes ? ", or prune in a run of its own first" : ""))
     }
 
     private func checkFlags() throws(UserError) {
@@ -102,8 +118,7 @@ struct ApplyCommand: AsyncParsableCommand {
         }
         // A file with a mistyped extension may be why the entries are missing.
         for path in input.skippedFiles.prefix(10) {
-            StandardStreams.printError(
-                PlainText.oneLine("regdns: \(path): skipped, because it is not .yaml, .yml or .json"))
+            ApplyReport.printErrors(["\(path): skipped, because it is not .yaml, .yml or .json"])
         }
         return unlisted
     }
@@ -119,52 +134,31 @@ struct ApplyCommand: AsyncParsableCommand {
     }
 
     /// Deletes last, so that a service whose instances are replaced is never left without one.
-    private func write(_ due: [ApplyItem], besides unchanged: [ApplyItem], _ server: ApplyClient) async throws {
+    private func write(_ due: [ApplyItem], besides unchanged: [ApplyItem], to server: inout ApplyClient) async throws {
+        let (writes, deletions): ([ApplyItem], [ApplyItem]) = (
+            due.filter { $0.entry != nil }, due.filter { $0.entry == nil }
+        )
         var done: [ApplyItem] = unchanged
         var failure: UserError?
         do throws(UserError) {
-            for group in [due.filter { $0.entry != nil }, due.filter { $0.entry == nil }]
-            where !group.isEmpty && !done.contains(where: { $0.result.action == .refused }) {
-                try await server.send(group, isDryRun: false) { done.append($0) }
+            if !writes.isEmpty { try await server.send(writes, isDryRun: false) { done.append($0) } }
+            if !deletions.isEmpty, !ApplyReport(done).isRefused {
+                let unhealthy: [String] = try await server.awaitReplacements(among: done, of: deletions)
+                ApplyReport.printErrors(
+                    unhealthy.map { "\($0): pruning, although none of its new instances is healthy yet" })
+                try await server.send(deletions, isDryRun: false) { done.append($0) }
             }
         } catch {
             failure = error
         }
-        try report(done, isDryRun: false, effect: "run the command again to finish")
-        if let failure { throw failure }
-    }
-
-    // MARK: Reporting
-
-    /// Throws if an entry was refused.
-    private func report(_ items: [ApplyItem], isDryRun: Bool, effect: String) throws {
-        func count(_ action: ApplyResult.Action) -> Int { items.count { $0.result.action == action } }
-        let writes: [(action: ApplyResult.Action, past: String)] = [
-            (.create, "created"), (.change, "changed"), (.delete, "deleted"),
-        ]
-        let totals: [String] =
-            writes.map { "\(count($0.action)) " + (isDryRun ? "to \($0.action.rawValue)" : $0.past) }
-            + ["\(count(.unchanged)) unchanged"] + (count(.refused) > 0 ? ["\(count(.refused)) refused"] : [])
-        let fields: [(String, JSONValue)] =
-            [("dry_run", .bool(isDryRun))] + writes.map { ($0.past, .integer(count($0.action))) } + [
-                ("unchanged", .integer(count(.unchanged))), ("refused", .integer(count(.refused))),
-                ("changes", .array(items.filter { $0.result.action != .unchanged }.map(\.json))),
-            ]
-        let summary: String = (isDryRun ? "dry run: " : "") + totals.joined(separator: ", ")
-        client.format.print(items.filter(\.result.action.isWrite).flatMap(\.lines) + [summary], json: .object(fields))
-        let refusals: [String] = items.compactMap { item in
-            item.result.reason.map { [item.entry?.location, item.name, $0].compactMap(\.self).joined(separator: ": ") }
+        let report = ApplyReport(done)
+        report.print(as: client.format, .written)
+        if let failure {
+            ApplyReport.printErrors(
+                report.refusals + ["apply: interrupted, and more may have been written; run it again to finish"])
+            throw failure
         }
-        try Self.fail(for: refusals, status: .refused, effect: effect)
-    }
-
-    private static func fail(for problems: [String], status: ExitStatus, effect: String) throws(ExitStatus) {
-        guard !problems.isEmpty else { return }
-        for problem in problems.prefix(maxPrintedProblems) {
-            StandardStreams.printError(PlainText.oneLine("regdns: \(problem)"))
-        }
-        StandardStreams.printError(
-            "regdns: apply: \(problems.count) \(problems.count == 1 ? "error" : "errors"); \(effect)")
-        throw status
+        try ApplyReport.fail(
+            for: report.refusals, status: .refused, effect: "the other entries were written, and nothing was pruned")
     }
 }

@@ -13,6 +13,8 @@ struct ApplyResult: Sendable {
     var reason: String?
     /// What a change consists of.
     var fields: [FieldChange] = []
+    /// The effects that the fields do not show. Only a dry run has them.
+    var warnings: [String] = []
 
     static func refused(_ reason: String) -> ApplyResult { ApplyResult(action: .refused, reason: reason) }
 
@@ -20,6 +22,7 @@ struct ApplyResult: Sendable {
         var members: [(String, JSONValue)] = [("action", .string(action.rawValue))]
         if let reason { members.append(("reason", .string(reason))) }
         if !fields.isEmpty { members.append(("fields", .array(fields.map(\.json)))) }
+        if !warnings.isEmpty { members.append(("warnings", .texts(warnings))) }
         return .object(members)
     }
 }
@@ -30,6 +33,8 @@ extension ApplyResult {
         let fields: [FieldChange] = json.elements("fields").map {
             FieldChange(name: $0.text("name"), before: $0.member("before") ?? .null, after: $0.member("after") ?? .null)
         }
-        self.init(action: action, reason: json.member("reason")?.stringValue, fields: fields)
+        self.init(
+            action: action, reason: json.member("reason")?.stringValue, fields: fields,
+            warnings: json.strings("warnings"))
     }
 }

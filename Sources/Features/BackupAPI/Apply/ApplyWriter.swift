@@ -31,6 +31,7 @@ struct ApplyWriter: Sendable {
 
     /// Concurrent writes share a disk sync or a round trip to the external store.
     private static let concurrency: Int = 32
+    private static let remedy: String = "add --take-over to make it yours"
     private static let unchanged: Plan = (ApplyResult(action: .unchanged), [])
 
     private let writer: NamespaceWriter
@@ -56,6 +57,8 @@ struct ApplyWriter: Sendable {
         guard writer.isDryRun, !puts.isEmpty, let error = registry.limitExceeded(by: puts) else {
             return plans.map(\.result)
         }
+        // The client adds up the instances of all its requests.
+        if case .limitExceeded("namespace_capacity", _, _) = error { return plans.map(\.result) }
         let culprits: [RegistryError?] = plans.map { $0.intents.isEmpty ? nil : registry.limitExceeded(by: $0.intents) }
         guard let first = culprits.firstIndex(where: { $0 != nil }) else {
             throw APIError(.forbidden, ApplyAPI.failure.message, detail: APIError(error, failing: "").detail)
@@ -124,34 +127,52 @@ struct ApplyWriter: Sendable {
     }
 
     private func plan(_ wanted: CatalogInstance) throws(APIError) -> Plan {
-        var registration: Registration = wanted.registration.withDefault(region: registry.region)
-        registration.instance = registration.instance.map { $0.replacing(status: $0.status.uppercased()) }
-        registration.instance?.managedBy = manager
-        if registration.ttl == 0 { registration.ttl = writer.api.health.ttl(for: wanted.checks) }
-
         let holder: Entry? = registry.entry(namespace: tenant, id: wanted.id)
         // The etcd store moves an instance to its hidden key while it must not resolve.
         let hidden: [UInt8] = registry.layout.hiddenKey(service: wanted.service, id: wanted.id)
         let key: [UInt8] =
             holder?.key == hidden ? hidden : registry.layout.primaryKey(service: wanted.service, id: wanted.id)
         let atKey: Entry? = registry.entry(namespace: tenant, key: key)
+        let current: Entry? = holder ?? atKey
+
+        // A bare zone retains its region, so that the nodes of other regions find no difference.
+        let region: String? = current?.instance?.locality.flatMap { $0.region.isEmpty ? nil : $0.region }
+        var registration: Registration = wanted.registration.withDefault(region: region ?? registry.region)
+        registration.instance = registration.instance.map { $0.replacing(status: $0.status.uppercased()) }
+        registration.instance?.managedBy = manager
+        if registration.ttl == 0 { registration.ttl = writer.api.health.ttl(for: wanted.checks) }
+
         var result = ApplyResult(action: .create)
-        if let current = holder ?? atKey {
+        if let current {
             result = change(changes(from: current, to: registration, checks: wanted.checks), of: current.managedBy)
             guard result.action != .unchanged else { return Self.unchanged }
         }
-        for case let entry? in [holder, atKey] where entry.managedBy != manager && !takesOver {
-            result = refusal(of: entry.managedBy, otherwise: entry.sourceOrigin.map { "the \($0.source) source" })
+        guard case .write(let admitted, _, _) = try writer.admit(wanted.checks, runBy: nil, home: nil, as: registration)
+        else {
+            return (.refused("for a check of a loopback address, run the apply on that node, through 127.0.0.1"), [])
         }
-        switch try writer.admit(wanted.checks, runBy: nil, home: nil, as: registration) {
-        case .requiresNode(let node):
-            return (.refused(NamespaceWriter.reason(requiring: node, command: "apply")), [])
-        case .write(let admitted, _, _):
-            return (
-                result,
-                Intent.put(.registration(admitted), at: key, in: tenant, lease: .permanent, over: holder ?? atKey)
-            )
+        if writer.isDryRun { result.warnings = warnings(about: admitted, replacing: current) }
+        for case let entry? in [holder, atKey] { result = refusal(toReplace: entry, by: wanted) ?? result }
+        return (result, Intent.put(.registration(admitted), at: key, in: tenant, lease: .permanent, over: current))
+    }
+
+    private func warnings(about new: Registration, replacing current: Entry?) -> [String] {
+        guard let instance = new.instance else { return [] }
+        guard let current else {
+            let twin: Entry? = registry.instances(on: new.host, in: tenant).first {
+                $0.registration?.port == new.port && $0.identity?.service == instance.service
+            }
+            guard let twin, let id = twin.identity?.id else { return [] }
+            let isDrained: Bool = twin.health?.drain.map { $0.host == nil } == true
+            return [
+                "the instance \(id) has the same address" + (isDrained ? ", and its drain does not cover this one" : "")
+            ]
         }
+        if let origin = current.sourceOrigin { return ["an undo will not return it to the \(origin.source) source"] }
+        guard let old = current.health, old.localRegistrant != nil, let node = instance.health?.node, !node.isEmpty,
+            node != old.node
+        else { return [] }
+        return ["its check of a local address moves from node \(old.node) to \(node)"]
     }
 
     private func changes(from entry: Entry, to wanted: Registration, checks: [HealthCheck]) -> [FieldChange] {
@@ -161,8 +182,11 @@ struct ApplyWriter: Sendable {
             let listed: [(String, JSONValue)] = own?.objectValue?.filter { $0.0 != "instance_id" } ?? []
             return .object([("status", "UP")] + listed + [("source", .string(origin)), ("lease", .string(lease))])
         }
-        let origin: String? = entry.storedValue == nil ? entry.instance?.origin : nil
-        let lease: String? = entry.lease.map { "\((registry.lease($0)?.lengthMilliseconds ?? 0) / 1_000)s" }
+        let origin: String? = entry.sourceOrigin?.source ?? (entry.storedValue == nil ? entry.instance?.origin : nil)
+        // The lease of a discovered instance is internal.
+        let lease: String? = (entry.isFromSource ? nil : entry.lease).map {
+            "\((registry.lease($0)?.lengthMilliseconds ?? 0) / 1_000)s"
+        }
         let storedChecks: [HealthCheck] = entry.health?.checks ?? []
         var (stored, wanted): (Registration?, Registration) = (entry.registration, wanted)
         // A TTL that only follows the checks is no change of its own.
@@ -184,7 +208,9 @@ struct ApplyWriter: Sendable {
         if let current = registry.policy(of: wanted.service, in: tenant) {
             result = change(FieldChange.all(from: current.json, to: wanted.policy.json), of: current.managedBy)
             guard result.action != .unchanged else { return Self.unchanged }
-            if current.managedBy != manager, !takesOver { result = refusal(of: current.managedBy) }
+            if current.managedBy != manager, !takesOver {
+                result = .refused("it belongs to \(Self.owner(current.managedBy)); \(Self.remedy)")
+            }
         }
         var policy: RoutingPolicy = wanted.policy
         policy.managedBy = manager
@@ -201,8 +227,18 @@ struct ApplyWriter: Sendable {
         return ApplyResult(action: .change, fields: fields + (current == manager ? [] : [adoption]))
     }
 
-    private func refusal(of current: String?, otherwise author: String? = nil) -> ApplyResult {
-        let owner: String? = current.map { $0.isEmpty ? "an apply without --managed-by" : "--managed-by \($0)" }
-        return .refused("it belongs to \(owner ?? author ?? "a client"); add --take-over to make it yours")
+    private func refusal(toReplace entry: Entry, by wanted: CatalogInstance) -> ApplyResult? {
+        let otherService: String? = entry.identity.flatMap { $0.service.isExactly(wanted.service) ? nil : $0.service }
+        // Files without a name may be anyone's, so an ID in another service is more likely a clash than a rename.
+        guard !takesOver, entry.managedBy != manager || manager.isEmpty && otherService != nil else { return nil }
+        let owner: String = entry.sourceOrigin.map { "the \($0.source) source" } ?? Self.owner(entry.managedBy)
+        guard let otherService else { return .refused("it belongs to \(owner); \(Self.remedy)") }
+        return .refused(
+            "its ID is that of the instance \(otherService) \(entry.endpointText), which belongs to \(owner); choose "
+                + "another instance_id, or add --take-over to replace that instance")
+    }
+
+    private static func owner(_ manager: String?) -> String {
+        manager.map { $0.isEmpty ? "an apply without --managed-by" : "--managed-by \($0)" } ?? "a client"
     }
 }

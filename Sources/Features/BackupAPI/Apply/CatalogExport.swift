@@ -30,7 +30,7 @@ struct CatalogExport {
         let json: JSONValue = CatalogInstance.json(of: registration, checks: checks)
         var problems: [CatalogProblem] = []
         guard entry.lease == .never, instance.origin == InstanceDetails.httpOrigin, instance.holders.isEmpty,
-            (try? CatalogInstance(json, problems: &problems)) != nil, problems.isEmpty
+            (try? CatalogInstance(applying: json, problems: &problems)) != nil, problems.isEmpty
         else { return omittedCount += 1 }
         instances.append((instance.service, instance.endpoint, json))
     }

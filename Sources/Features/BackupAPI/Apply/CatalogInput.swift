@@ -100,7 +100,7 @@ struct CatalogInput {
             found = file.problems
             for item in file.instances ?? [] {
                 found += add(item, in: name) { problems throws(CatalogProblem) in
-                    let instance = try CatalogInstance(item.value, problems: &problems)
+                    let instance = try CatalogInstance(applying: item.value, problems: &problems)
                     return .init(service: instance.service, instance: (instance.id, instance.endpoint))
                 }
             }
@@ -126,7 +126,8 @@ struct CatalogInput {
         do throws(CatalogProblem) {
             var item: ApplyItem = try decode(&problems)
             if let earlier = locations[item.identity] {
-                throw CatalogProblem("duplicate \(item.name); remove it, or the one at \(earlier)")
+                let id: String = entry.value.member("instance_id")?.stringValue.map { " (instance_id \($0))" } ?? ""
+                throw CatalogProblem("duplicate \(item.name)\(id); remove it, or the one at \(earlier)")
             }
             let location: String = "\(file):\(entry.location)"
             item.entry = (entry.value.serialized(), location)

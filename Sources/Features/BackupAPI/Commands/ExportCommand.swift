@@ -3,6 +3,7 @@ import Basics
 import Catalog
 import CommandSupport
 import JSON
+import NIOHTTP1
 import RegistryStore
 import ServerRuntime
 import Settings
@@ -71,15 +72,22 @@ struct ExportCommand: AsyncParsableCommand {
     }
 
     private func writeCatalog(from server: BackupClient) async throws {
+        if managedBy != nil {
+            // An earlier release would omit the policies, whose managers it does not know.
+            var probe = ApplyClient(server: server.server, manager: managedBy)
+            try await probe.send([], isDryRun: true) { _ in }
+        }
         var export = CatalogExport(manager: managedBy)
         _ = try await server.export(includesSources: sources, incomplete: allowIncomplete ? .allowed : .refused) {
-            guard IncompleteData.isMarked($0) else { return }
-            StandardStreams.printError(
-                "regdns: the server may lack data or the token is scoped, so entries may be missing")
+            if IncompleteData.isMarked($0) { StandardStreams.printError("regdns: the server may lack some entries") }
+            guard $0.contains(name: BackupAPI.scopedHeader) else { return }
+            StandardStreams.printError("regdns: the file has only the services that the token names")
         } _: {
             export.add($0)
         }
-        let lines: [String] = export.lines(as: target?.lowercased().hasSuffix(".json") == true ? .json : .yaml)
+        if let managedBy, export.count == 0 { ApplyReport.printErrors(["--managed-by \(managedBy): has no entries"]) }
+        let named = CatalogFile.Format(fileName: String(target?.split(separator: "/").last ?? ""))
+        let lines: [String] = export.lines(as: named ?? (client.output == .json ? .json : .yaml))
         try await LineWriter.write(to: target) { writer in for line in lines { try writer.write(Array(line.utf8)) } }
         if export.omittedCount > 0 {
             StandardStreams.printError(

@@ -14,7 +14,8 @@ extension SavedEntry {
         /// Converts the store's error for an invalid field of the object `parent`.
         static func invalid(_ error: RegistryError, in parent: String) -> ParseError {
             guard case .invalid(let field, let value, let what) = error else { return expected("a valid \(parent)") }
-            return expected("\(what) in \"\(field)\" of the \(parent), got \"\(value)\"")
+            let hint: Substring = what.firstRange(of: "; did you mean").map { what[$0.lowerBound...] } ?? ""
+            return expected("\(what.dropLast(hint.count)) in \"\(field)\" of the \(parent), got \"\(value)\"\(hint)")
         }
     }
 

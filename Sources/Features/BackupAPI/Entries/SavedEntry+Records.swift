@@ -33,6 +33,8 @@ extension DrainRecord {
             since = time
         }
         self.init(target, reason: reason, since: since)
+        let known: [String] = ["instance", "host", "reason", "since", "service", "scoped"]
+        warnings += IgnoredField.unknown(in: json.objectValue ?? [], known: known).map(\.warning)
         if let value = json.member("service") {
             owner = value.stringValue.flatMap { $0.isEmpty || field != "instance" ? nil : $0 }
             if owner == nil {

@@ -13,6 +13,8 @@ struct BackupAPI: Sendable {
     static let restorePath: String = "/api/v1/restore"
     static let exportPath: String = "/api/v1/export"
     static let importPath: String = "/api/v1/import"
+    /// Marks a file that has only the services of the token's scope.
+    static let scopedHeader: String = "X-Regdns-Scoped"
     private static let chunkBytes: Int = 64 << 10
 
     let registry: Registry
@@ -105,6 +107,7 @@ struct BackupAPI: Sendable {
     ) -> HTTPResponse {
         var headers: HTTPFields = [.contentType: "application/x-ndjson"]
         headers[IncompleteHeader.gap] = gap?.name
+        if ScopedAccess.current != nil { headers[HeaderName(Self.scopedHeader)] = "true" }
         let isShared: Bool = registry.isMirror && !writer.takesSingleWrites && tenant == .default
         KeySpace(
             ownPrefix: isShared ? registry.layout.prefixBytes : nil,

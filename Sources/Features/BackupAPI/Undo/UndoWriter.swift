@@ -218,7 +218,9 @@ struct UndoWriter: Sendable {
         if let section {
             restored = try section.restoredInstance(saved, isLocalClient: writer.isLocalClient, in: tenant)
         } else {
-            if let current = entry?.instance, current.origin == instance.origin, current.endpoint == instance.endpoint {
+            if let current = entry?.instance, current.origin == instance.origin, current.endpoint == instance.endpoint,
+                current.managedBy == instance.managedBy
+            {
                 saved.instance?.holders = current.holders
                 saved.instance?.lastDirty = current.lastDirty
             }

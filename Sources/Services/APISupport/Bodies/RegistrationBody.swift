@@ -88,9 +88,7 @@ package struct RegistrationBody: Sendable {
                 detail: "status: \"\(status)\" is not a valid status")
         }
         if rules == .registration {
-            try APIError.check("service name", service.utf8.count, limit: 64)
-            try APIError.check("endpoint value", endpointValue.utf8.count, limit: 128)
-            try APIError.check("metadata", rawMetadata?.count ?? 0, limit: 1024)
+            try Self.checkSizes(service: service, endpoint: endpointValue, metadata: rawMetadata)
             try APIError.check("instance id", instanceID?.utf8.count ?? 0, limit: 255)
             try APIError.check("text", text.utf8.count, limit: 1024)
         }
@@ -108,6 +106,13 @@ package struct RegistrationBody: Sendable {
         self.endpoint = endpointValue
         self.status = rules == .exactImport ? status : upper
         metadata = rawMetadata.map(Self.stored)
+    }
+
+    /// Throws for a field that exceeds Amalgam8's limits.
+    package static func checkSizes(service: String, endpoint: String, metadata: [UInt8]?) throws(APIError) {
+        try APIError.check("service name", service.utf8.count, limit: 64)
+        try APIError.check("endpoint value", endpoint.utf8.count, limit: 128)
+        try APIError.check("metadata", metadata?.count ?? 0, limit: 1024)
     }
 
     /// The id: `instance_id`, or the first 16 hexadecimal digits of SHA-256 over service, type and value.

@@ -1,0 +1,65 @@
+"""What a run would do beyond the fields that it shows, and the mistakes that `regdns apply` catches beforehand."""
+
+from servers import enter_private_network, wait_for
+from support import ApplyTest, Backend, entry, fleet, instances, run
+
+
+def setUpModule():
+    enter_private_network()
+
+
+class Replacements(ApplyTest):
+    def setUp(self):
+        self.node = self.server()
+
+    def test_pruning_waits_until_the_new_instance_is_healthy(self):
+        checks = [{"type": "http", "rise": 3, "interval": "500ms"}]
+        self.sync(self.node, "team", [entry("web-old")])
+        result = self.sync(self.node, "team", [entry("web-new", Backend(self).http, checks=checks)])
+        self.assertEqual(instances(self.node)["web-new"]["health"]["state"], "passing")
+        self.assertNotIn("healthy", result.stderr)
+
+    def test_pruning_warns_if_the_new_instance_is_not_healthy(self):
+        checks = [{"type": "tcp", "fall": 1}]
+        self.sync(self.node, "team", [entry("web-old")])
+        result = self.sync(self.node, "team", [entry("web-new", "127.0.0.1:1", checks=checks)], created=1, deleted=1)
+        self.assertIn("web: pruning, although none of its new instances is healthy", result.stderr)
+
+    def test_a_new_id_for_a_drained_address(self):
+        self.sync(self.node, "team", [entry("web-1")])
+        self.succeed(self.node, "drain", "web/web-1")
+        result = self.sync(self.node, "team", [entry("web-2")], (), "--dry-run")
+        self.assertIn("the instance web-1 has the same address, and its drain does not cover this one", result.stderr)
+
+    def test_the_id_of_another_service(self):
+        self.apply(self.node, self.catalog([entry("pay-1", "10.0.0.9:80")]))
+        path = self.catalog([entry("pay-1", service_name="db")])
+        self.assert_fails(self.node, 1, path, naming=["pay 10.0.0.9:80", "choose another instance_id"])
+        self.apply(self.node, path, "--take-over", changed=1)
+
+    def test_a_listen_address(self):
+        self.assert_fails(self.node, 2, self.catalog([entry("web-1", "0.0.0.0:80")]), naming=["listen address"])
+
+    def test_a_policy_that_cannot_work(self):
+        result = self.sync(self.node, "team", [entry("web-1")], [{"service": "web", "site_failover": ["nope"]}])
+        self.assertRegex(result.stderr, "policy web: .*site")
+
+
+class Servers(ApplyTest):
+    def test_the_capacity_covers_all_requests_of_a_run(self):
+        node = self.server("--namespace-capacity", 300)
+        for flags in ((), ("--dry-run",)):
+            self.assert_fails(node, 1, self.catalog(fleet(301)), *flags, naming=["301", "room for 300"])
+
+    def test_a_bare_zone_retains_its_region(self):
+        node = self.server("--locality", "us/a")
+        self.sync(node, "team", [entry("web-1", locality="eu/b")])
+        self.sync(node, "team", [entry("web-1", locality="b"), entry("web-2", locality="b")], created=1, unchanged=1)
+        self.assertEqual([each["locality"] for each in instances(node).values()], ["eu/b", "us/b"])
+
+    def test_taking_over_from_a_source_cannot_be_undone(self):
+        path = self.file("instances: [{service_name: db, endpoint: '10.0.0.1:1'}]", "default.yaml")
+        node = self.server("--catalog-files", path.parent)
+        wait_for(lambda: instances(node), "the file is loaded")
+        result = run(node, "apply", path, "--take-over", "--dry-run")
+        self.assertIn("an undo will not return it to the files source", result.stderr)
