@@ -107,7 +107,7 @@ struct CatalogFilesTests {
             "other.yaml", "instances: [{service_name: x, endpoint: {value: 'y:1'}}, {service_name: z}]")
         let first = try await RunningServer(flags)
         #expect(try await first.services() == ["one", "two"])
-        let omission = "\(folder.path)/other.yaml:1:58: skipped z because it has no endpoint.value"
+        let omission = "\(folder.path)/other.yaml:1:58: endpoint: missing; skipped the entry"
         #expect(try await first.complaints() == [omission])
         _ = try folder.write("default.json", "{\"instances\": [\n{]}")
         let fault = "\(file):2:2: expected a field name; keeping its previous instances until it is fixed"
@@ -188,12 +188,12 @@ struct CatalogFilesTests {
         }
         let fine = try await check()
         #expect(fine.status == 0)
-        #expect(fine.errors == "regdns: warning: \(file):1:13: skipped z because it has no endpoint.value\n")
+        #expect(fine.errors == "regdns: warning: \(file):1:13: endpoint: missing; skipped the entry\n")
         for (text, why) in [
             ("{\"instances\": [\n{]}", ":2:2: expected a field name; fix the file"),
             (
                 "{\"instances\": [{\"service_name\": 5}]}",
-                ":1:16: service_name: expected a string, got 5; fix the file"
+                ":1:33: service_name: expected a string, got 5; fix the file"
             ),
             ("{}", ": missing field \"instances\", expected {\"instances\": [ … ]}; fix the file"),
         ] {
@@ -214,7 +214,7 @@ struct CatalogFilesTests {
         let unreachable = "\(file): the file name puts its instances in namespace 'services'"
         let expected = [
             unreachable, "\(misnamed): skipped because of the .txt extension",
-            "\(file):2:3: unknown field 'staus' is ignored; did you mean 'status'?",
+            "\(file):2:55: staus: unknown field, ignored; did you mean 'status'?",
         ]
         let flags = ["--catalog-files", folder.path]
         let checked = try await RegdnsProcess.run(["check-config"] + flags)

@@ -89,7 +89,7 @@ struct ScopedRoutesTests {
             Events ListSkipped Lookup ListRecords ReportCheck DrainInstance UndrainInstance ListDrains ListDefinitions
             GetDefinition Define Undefine ListPolicies GetPolicy SetPolicy DeletePolicy Export Import Backup Restore
             Dashboard ListPrometheusTargets Patch DeleteService ListDownServices ListHistory Undo
-            BeginHistoryEntry Apply
+            BeginHistoryEntry
             """
         let consul = """
             AgentServices AgentChecks AgentService AgentRegister AgentDeregister AgentMaintenance AgentRegisterCheck
@@ -106,7 +106,7 @@ struct ScopedRoutesTests {
             names.split(whereSeparator: \.isWhitespace).map { prefix + $0 }
         }
         for (_, pattern, operation) in routes where operation.access == .tenant {
-            let checksWrites = ["Etcd", "ConsulTransaction"].contains(operation.name)
+            let checksWrites = ["Etcd", "ConsulTransaction", "Apply"].contains(operation.name)
             let otherwise: APISupport.Operation.ScopedTokens = operation.name == "FollowSite" ? .sitePeers : .rejected
             let expected: APISupport.Operation.ScopedTokens =
                 checksWrites ? .admittedWithAnyMethod : reviewed.contains(operation.name) ? .admitted : otherwise

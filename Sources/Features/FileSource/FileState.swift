@@ -14,7 +14,7 @@ struct FileState: Sendable {
     private(set) var parseError: CatalogProblem?
     /// The instances that only an earlier content lists. Nil unless the content has a mistake.
     private var retained: [SourceItem]?
-    /// The incomplete entries that no edit has added, and that therefore are no mistake.
+    /// The incomplete entries that no edit has added, and that therefore do not prevent removals.
     private var tolerated: Set<[UInt8]>?
     /// False until the file has been read without a mistake. The registry may hold its instances from before a restart.
     private var knowsInstances: Bool = false

@@ -63,7 +63,7 @@ struct SourceFile: Sendable {
                 invalidEntries.append(
                     InvalidEntry(
                         problem: item.locating(error), text: item.value.serialized(),
-                        isIncomplete: Self.isIncomplete(item.value)))
+                        isIncomplete: Self.isIncomplete(item.value, error)))
             }
             for problem in problems { warn(item.locating(problem)) }
         }
@@ -85,7 +85,10 @@ struct SourceFile: Sendable {
         return RegistrationBody.derivedID(service: instance.service, type: type ?? "", value: instance.endpoint)
     }
 
-    private static func isIncomplete(_ json: JSONValue) -> Bool {
+    private static func isIncomplete(_ json: JSONValue, _ problem: CatalogProblem) -> Bool {
+        // A wrong type in one of these fields has always made `check-config` fail.
+        let isBasic: Bool = ["service_name", "endpoint", "status", "tags"].contains(where: problem.error.hasPrefix)
+        guard !isBasic || !problem.error.contains(": expected ") else { return false }
         let endpoint: JSONValue = json.member("endpoint") ?? [:]
         let address: JSONValue = endpoint.objectValue == nil ? endpoint : endpoint.member("value") ?? ""
         return json.objectValue != nil && (json.member("service_name") ?? "" == "" || address == "")

@@ -63,11 +63,12 @@ class Zero(ChangeTest):
         self.assertEqual([warning.split(";")[0] for warning in warnings], expected)
         self.assertEqual(srv(self.node, "web"), {80: (10, 100)})
 
-    def test_0_in_a_catalog_file_causes_a_warning(self):
+    def test_0_in_a_catalog_file_means_0(self):
         files = self.directory()
-        (files / "default.yaml").write_text("instances: [{service_name: a, endpoint: {value: 10.0.0.1}, weight: 0}]")
+        entry = "{service_name: a, endpoint: '10.0.0.1:80', priority: 0, weight: 0}"
+        (files / "default.yaml").write_text(f"instances: [{entry}]")
         node = self.server("--catalog-files", files)
-        wait_for(lambda: "is 0, which selects the default" in node.log(), "the server warns")
+        wait_for(lambda: srv(node, "a") == {80: (0, 0)}, "the record has both")
 
     def test_a_mirrored_warning_weight_of_0_is_not_the_default(self):
         for port, status in ((81, "passing"), (82, "warning")):

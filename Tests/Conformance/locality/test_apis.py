@@ -97,7 +97,7 @@ class Instances(ChangeTest):
         self.assertCountEqual(localities(source, "web"), [None] * 4 + ["7"])
         warnings = [line for line in source.log().splitlines() if "locality:" in line]
         self.assertEqual(len(warnings), 2, warnings)
-        self.assertRegex(warnings[0], 'default.yaml:2:3: locality: expected REGION/ZONE.* got .*Rack 1.* ignored')
+        self.assertRegex(warnings[0], "default.yaml:2:57: locality: .*Rack 1.* ignored; expected REGION/ZONE")
 
     def test_a_catalog_file_and_its_export(self):
         folder = self.directory()

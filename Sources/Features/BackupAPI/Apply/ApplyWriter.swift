@@ -189,7 +189,7 @@ struct ApplyWriter: Sendable {
         }
         let storedChecks: [HealthCheck] = entry.health?.checks ?? []
         var (stored, wanted): (Registration?, Registration) = (entry.registration, wanted)
-        // A TTL that only follows the checks is no change of its own.
+        // A TTL that is derived from the checks is not reported separately.
         if stored?.ttl == writer.api.health.ttl(for: storedChecks), wanted.ttl == writer.api.health.ttl(for: checks) {
             stored?.ttl = 0
             wanted.ttl = 0
@@ -219,7 +219,7 @@ struct ApplyWriter: Sendable {
 
     // MARK: Managers
 
-    /// Without a name there is nothing to remember, so an entry that already matches stays with whoever wrote it.
+    /// Without a name there is nothing to remember, so an entry that already matches retains its manager.
     private func change(_ fields: [FieldChange], of current: String?) -> ApplyResult {
         guard !fields.isEmpty || current != manager && !manager.isEmpty else { return Self.unchanged.result }
         let adoption = FieldChange(
