@@ -63,7 +63,7 @@ struct SourceFile: Sendable {
                 invalidEntries.append(
                     InvalidEntry(
                         problem: item.locating(error), text: item.value.serialized(),
-                        isIncomplete: Self.isIncomplete(item.value, error)))
+                        isIncomplete: Self.isIncomplete(item.value)))
             }
             for problem in problems { warn(item.locating(problem)) }
         }
@@ -85,13 +85,18 @@ struct SourceFile: Sendable {
         return RegistrationBody.derivedID(service: instance.service, type: type ?? "", value: instance.endpoint)
     }
 
-    private static func isIncomplete(_ json: JSONValue, _ problem: CatalogProblem) -> Bool {
-        // A wrong type in one of these fields has always made `check-config` fail.
-        let isBasic: Bool = ["service_name", "endpoint", "status", "tags"].contains(where: problem.error.hasPrefix)
-        guard !isBasic || !problem.error.contains(": expected ") else { return false }
+    private static func isIncomplete(_ json: JSONValue) -> Bool {
         let endpoint: JSONValue = json.member("endpoint") ?? [:]
-        let address: JSONValue = endpoint.objectValue == nil ? endpoint : endpoint.member("value") ?? ""
-        return json.objectValue != nil && (json.member("service_name") ?? "" == "" || address == "")
+        let address: JSONValue? = endpoint.objectValue == nil ? endpoint : endpoint.member("value")
+        let tags: [JSONValue] = json.member("tags").map { $0.arrayValue ?? [.null] } ?? []
+        let texts: [JSONValue?] = [
+            json.member("service_name"), json.member("status"), endpoint.member("type"), address,
+        ]
+        // A wrong type in one of these fields has always made `check-config` fail.
+        guard json.objectValue != nil, (texts.compactMap(\.self) + tags).allSatisfy({ $0.stringValue != nil }) else {
+            return false
+        }
+        return json.text("service_name").isEmpty || address ?? "" == ""
     }
 
     /// Throws if a check's target is not allowed.

@@ -742,6 +742,7 @@ paths:
                 properties:
                   results: {type: array, items: {$ref: '#/components/schemas/ApplyResult'}}
                   room: {type: integer, description: 'How many more instances fit in the namespace; present only with --namespace-capacity, which a dry run does not check'}
+                  needed_room: {type: integer, description: 'How much of that room the items would take; present with room in a dry run'}
   /api/v1/backup:
     get:
       operationId: Backup

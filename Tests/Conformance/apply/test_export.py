@@ -108,3 +108,9 @@ class Export(ApplyTest):
         node = self.server()
         result = self.apply(node, "-", stdin=self.succeed(node, "export", "--catalog").stdout)
         self.assertEqual(json.loads(result.stdout)["changes"], [])
+
+    def test_output_json_wins_over_the_name_of_the_file(self):
+        node, path = self.server(), self.directory() / "catalog.yaml"
+        self.apply(node, self.catalog([entry("web-1")]))
+        self.succeed(node, "export", "--catalog", path, "--output", "json")
+        self.assertEqual(json.loads(path.read_text()), {"instances": [entry("web-1")]})

@@ -1,7 +1,7 @@
 """What a run would do beyond the fields that it shows, and the mistakes that `regdns apply` catches beforehand."""
 
 from servers import enter_private_network, wait_for
-from support import ApplyTest, Backend, entry, fleet, instances, run
+from support import ApplyTest, Backend, counts, entry, fleet, instances, run
 
 
 def setUpModule():
@@ -23,7 +23,25 @@ class Replacements(ApplyTest):
         checks = [{"type": "tcp", "fall": 1}]
         self.sync(self.node, "team", [entry("web-old")])
         result = self.sync(self.node, "team", [entry("web-new", "127.0.0.1:1", checks=checks)], created=1, deleted=1)
-        self.assertIn("web: pruning, although none of its new instances is healthy", result.stderr)
+        self.assertIn("web: pruning, although no replacement is healthy", result.stderr)
+
+    def test_pruning_warns_if_the_new_instance_is_not_up(self):
+        self.sync(self.node, "team", [entry("web-old")])
+        result = self.sync(self.node, "team", [entry("web-new", "10.0.0.2:80", status="STARTING")])
+        self.assertIn("web: pruning, although no replacement is healthy", result.stderr)
+
+    def test_pruning_warns_if_the_host_of_the_new_instance_is_drained(self):
+        self.sync(self.node, "team", [entry("web-old")])
+        self.succeed(self.node, "drain", "--host", "10.0.0.2")
+        result = self.sync(self.node, "team", [entry("web-new", "10.0.0.2:80")])
+        self.assertIn("web: pruning, although no replacement is healthy", result.stderr)
+
+    def test_pruning_waits_for_an_instance_that_an_earlier_run_created(self):
+        new = entry("web-new", Backend(self).http, checks=[{"type": "http", "rise": 6, "interval": "500ms"}])
+        self.sync(self.node, "team", [entry("web-old")])
+        self.apply(self.node, self.catalog([new]), "--managed-by", "team", created=1)
+        self.sync(self.node, "team", [new], deleted=1, unchanged=1)
+        self.assertEqual(instances(self.node)["web-new"]["status"], "UP")
 
     def test_a_new_id_for_a_drained_address(self):
         self.sync(self.node, "team", [entry("web-1")])
@@ -50,6 +68,23 @@ class Servers(ApplyTest):
         node = self.server("--namespace-capacity", 300)
         for flags in ((), ("--dry-run",)):
             self.assert_fails(node, 1, self.catalog(fleet(301)), *flags, naming=["301", "room for 300"])
+
+    def test_a_run_without_room_shows_its_changes(self):
+        node = self.server("--namespace-capacity", 1)
+        result = self.assert_fails(node, 1, self.catalog(fleet(2)), "--output", "json")
+        self.assertEqual(counts(result), {"created": 2})
+
+    def test_an_instance_from_a_source_needs_room(self):
+        path = self.file("instances: [{service_name: db, endpoint: '10.0.0.1:1'}]", "default.yaml")
+        node = self.server("--catalog-files", path.parent, "--namespace-capacity", 1)
+        wait_for(lambda: instances(node), "the file is loaded")
+        self.assert_fails(node, 1, self.catalog([entry("web-1")]), path, "--take-over", naming=["2 more", "room for 1"])
+
+    def test_a_policy_needs_room(self):
+        node = self.server("--namespace-capacity", 1)
+        self.succeed(node, "policy", "db", "--failover")
+        path = self.catalog([entry("web-1")], [{"service": "web", "failover": True}])
+        self.assert_fails(node, 1, path, naming=["policy web", "limit of 1 policies"])
 
     def test_a_bare_zone_retains_its_region(self):
         node = self.server("--locality", "us/a")

@@ -49,8 +49,12 @@ struct ApplyAPI: Sendable {
             NamespaceWriter(
                 api: api, tenant: invocation.namespace, isLocalClient: invocation.call.isFromLocalProgram,
                 isDryRun: isDryRun), manager: name ?? "", takesOver: try flag("take_over"))
-        var fields: [(String, JSONValue)] = [("results", .array(try await writer.apply(targets).map(\.json)))]
-        if let room = api.registry.instanceRoom(in: invocation.namespace) { fields.append(("room", .integer(room))) }
+        let results: [ApplyResult] = try await writer.apply(targets)
+        var fields: [(String, JSONValue)] = [("results", .array(results.map(\.json)))]
+        if let room = api.registry.instanceRoom(in: invocation.namespace) {
+            fields.append(("room", .integer(room)))
+            if isDryRun { fields.append(("needed_room", .integer(results.count(where: \.needsRoom)))) }
+        }
         return .json(.ok, .object(fields))
     }
 

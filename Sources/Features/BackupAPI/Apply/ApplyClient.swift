@@ -19,6 +19,8 @@ struct ApplyClient: Sendable {
     let takesOver: Bool
     /// How many more instances the namespace could hold at the latest response. Nil if there is no limit.
     private(set) var room: Int?
+    /// How much of that room the dry runs so far would take.
+    private(set) var neededRoom: Int = 0
 
     init(server: PinnedServer, manager: String?, takesOver: Bool = false) {
         (self.server, self.manager, self.takesOver) = (server, manager, takesOver)
@@ -39,36 +41,44 @@ struct ApplyClient: Sendable {
         return items
     }
 
-    /// Waits until each service that is about to lose instances has a healthy new one, or their checks have failed.
+    /// Waits for the first results of the checks in each service that is about to lose instances.
     ///
-    /// - Returns: The services whose new instances are not healthy.
-    func awaitReplacements(among written: [ApplyItem], of deletions: [ApplyItem]) async throws(UserError) -> [String] {
+    /// - Parameter listed: The entries of the files. An interrupted run may have created those that are unchanged.
+    /// - Returns: The services in which no replacement is healthy.
+    func awaitReplacements(among listed: [ApplyItem], of deletions: [ApplyItem]) async throws -> [String] {
         let deadline: ContinuousClock.Instant = .now + Self.checkTimeout
-        let created = Dictionary(grouping: written.filter { $0.result.action == .create }, by: \.service)
+        let instances = Dictionary(grouping: listed.filter { $0.instance != nil }, by: \.service)
         var unhealthy: [String] = []
         for service in Set(deletions.filter { $0.instance != nil }.map(\.service)).sorted() {
-            let ids: [String] = created[service]?.compactMap(\.instance?.id) ?? []
-            var isServed: Bool = ids.isEmpty
-            for id in ids where !isServed { isServed = try await becomesHealthy(id, before: deadline) }
-            if !isServed { unhealthy.append(service) }
+            guard let remaining = instances[service] else { continue }
+            let healthy: Set<String> = try await healthyIDs(among: remaining, of: service, before: deadline)
+            let created: [ApplyItem] = remaining.filter { $0.result.action == .create }
+            if healthy.isDisjoint(with: (created.isEmpty ? remaining : created).compactMap(\.instance?.id)) {
+                unhealthy.append(service)
+            }
         }
         return unhealthy
     }
 
-    private func becomesHealthy(_ id: String, before deadline: ContinuousClock.Instant) async throws(UserError) -> Bool
+    private func healthyIDs(among items: [ApplyItem], of service: String, before deadline: ContinuousClock.Instant)
+        async throws -> Set<String>
     {
+        let ids: Set<String> = Set(items.compactMap(\.instance?.id))
+        let path: String =
+            "/api/v1/instances?status=ALL&fields=status,health&service_name=\(PercentEncoding.part(service))"
         while true {
-            let path: String = "/api/v1/instances/\(PercentEncoding.part(id))"
-            let reply: HTTPReply = try await server.api.call { _ throws(RegdnsError) in
-                try await server.link.send(.GET, path)
+            var (healthy, isProbing): (Set<String>, Bool) = ([], false)
+            try await server.objects(path, .within(1)) { json in
+                guard ids.contains(json.text("id")) else { return }
+                if json.text("status") == "UP" { healthy.insert(json.text("id")) }
+                // A TTL check waits for its client, which may never report.
+                let checks: [JSONValue] = json.member("health")?.elements("checks") ?? []
+                if checks.contains(where: { $0.member("pending") == true && $0.text("type") != "ttl" }) {
+                    isProbing = true
+                }
             }
-            guard let health = (try? server.api.document(reply))?.member("health") else { return true }
-            // A TTL check waits for its client, which may never report.
-            let isProbing: Bool = health.elements("checks").contains {
-                $0.member("pending") == true && $0.text("type") != "ttl"
-            }
-            guard isProbing, ContinuousClock.now < deadline, (try? await Task.sleep(for: .milliseconds(100))) != nil
-            else { return health.text("state") != "critical" }
+            guard isProbing, ContinuousClock.now < deadline else { return healthy }
+            try await Task.sleep(for: .milliseconds(250))
         }
     }
 
@@ -124,6 +134,7 @@ struct ApplyClient: Sendable {
         let document: JSONValue = try server.api.document(reply)
         let results: [ApplyResult] = document.elements("results").compactMap(ApplyResult.init)
         room = document.member("room")?.int64Value.map { Int($0) }
+        if isDryRun { neededRoom += Int(document.member("needed_room")?.int64Value ?? 0) }
         guard results.count == batch.count else {
             throw server.api.unexpected(reply, "does not have a result for each entry")
         }

@@ -59,7 +59,10 @@ struct ApplyCommand: AsyncParsableCommand {
             report.print(as: client.format, onlyReports ? .dryRun : .refused)
             return try ApplyReport.fail(for: report.refusals, status: .refused, effect: "nothing was written")
         }
-        try checkRoom(server.room, for: due)
+        if let error = lackOfRoom(on: server, for: due) {
+            report.print(as: client.format, onlyReports ? .dryRun : .refused)
+            throw error
+        }
         ApplyReport.printErrors(report.warnings)
         let change: UndoableChange? = due.isEmpty ? nil : try await prepare(due, api)
         if let change, !onlyReports {
@@ -75,14 +78,14 @@ struct ApplyCommand: AsyncParsableCommand {
         if failsOnDifference, !due.isEmpty { throw ExitStatus.refused }
     }
 
-    private func checkRoom(_ room: Int?, for due: [ApplyItem]) throws(UserError) {
-        let count: Int = due.count { $0.instance != nil && $0.result.action == .create }
-        guard let room, count > room else { return }
+    private func lackOfRoom(on server: ApplyClient, for due: [ApplyItem]) -> UserError? {
+        guard let room = server.room, server.neededRoom > room else { return nil }
         let deletes: Bool = due.contains { $0.instance != nil && $0.result.action == .delete }
-        throw UserError(
+        let alternative: String = ", or apply the removals without the additions first, since pruning comes last"
+        return UserError(
             .refused, what: "apply",
-            why: "would create \(count) of the instances, but the namespace has room for \(room)",
-            remedy: "raise --namespace-capacity" + (deletes ? ", or prune in a run of its own first" : ""))
+            why: "needs room for \(server.neededRoom) more instances, but the namespace has room for \(room)",
+            remedy: "raise --namespace-capacity" + (deletes ? alternative : ""))
     }
 
     private func checkFlags() throws(UserError) {
@@ -139,13 +142,13 @@ struct ApplyCommand: AsyncParsableCommand {
             due.filter { $0.entry != nil }, due.filter { $0.entry == nil }
         )
         var done: [ApplyItem] = unchanged
-        var failure: UserError?
-        do throws(UserError) {
+        var failure: (any Error)?
+        do {
             if !writes.isEmpty { try await server.send(writes, isDryRun: false) { done.append($0) } }
             if !deletions.isEmpty, !ApplyReport(done).isRefused {
                 let unhealthy: [String] = try await server.awaitReplacements(among: done, of: deletions)
                 ApplyReport.printErrors(
-                    unhealthy.map { "\($0): pruning, although none of its new instances is healthy yet" })
+                    unhealthy.map { "\($0): pruning, although no replacement is healthy" })
                 try await server.send(deletions, isDryRun: false) { done.append($0) }
             }
         } catch {

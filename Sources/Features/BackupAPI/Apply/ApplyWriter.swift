@@ -52,6 +52,7 @@ struct ApplyWriter: Sendable {
         for batch in targets.batches(of: Self.concurrency) {
             for outcome in await batch.concurrentMap({ await outcome(of: $0) }) { plans.append(try outcome.get()) }
         }
+        if writer.isDryRun { warnAboutTwins(in: &plans, of: targets) }
         // Deletions come last, so they make no room for the writes.
         let puts: [Intent] = plans.filter { $0.result.action != .delete }.flatMap(\.intents)
         guard writer.isDryRun, !puts.isEmpty, let error = registry.limitExceeded(by: puts) else {
@@ -149,27 +150,41 @@ struct ApplyWriter: Sendable {
         }
         guard case .write(let admitted, _, _) = try writer.admit(wanted.checks, runBy: nil, home: nil, as: registration)
         else {
-            return (.refused("for a check of a loopback address, run the apply on that node, through 127.0.0.1"), [])
+            let remedy: String = "run the apply on the node that should probe it, with --server 127.0.0.1:PORT"
+            return (.refused("only a local client may add a check of a loopback address; \(remedy)"), [])
         }
-        if writer.isDryRun { result.warnings = warnings(about: admitted, replacing: current) }
+        result.needsRoom = current?.isFromSource ?? true
+        if writer.isDryRun, let current { result.warnings = warnings(about: admitted, replacing: current) }
         for case let entry? in [holder, atKey] { result = refusal(toReplace: entry, by: wanted) ?? result }
         return (result, Intent.put(.registration(admitted), at: key, in: tenant, lease: .permanent, over: current))
     }
 
-    private func warnings(about new: Registration, replacing current: Entry?) -> [String] {
-        guard let instance = new.instance else { return [] }
-        guard let current else {
-            let twin: Entry? = registry.instances(on: new.host, in: tenant).first {
-                $0.registration?.port == new.port && $0.identity?.service == instance.service
+    /// Warns about each new instance whose service already has one at its address. It reads each host only once.
+    private func warnAboutTwins(in plans: inout [Plan], of targets: [Target]) {
+        var byHost: [ServiceHost: [Int: [Entry]]] = [:]
+        for (index, target) in targets.enumerated() where plans[index].result.action == .create {
+            guard case .instance(let new) = target else { continue }
+            let host: ServiceHost = new.registration.host
+            if byHost[host] == nil {
+                byHost[host] = Dictionary(grouping: registry.instances(on: host, in: tenant)) {
+                    $0.registration?.port ?? 0
+                }
             }
-            guard let twin, let id = twin.identity?.id else { return [] }
+            guard
+                let twin = byHost[host]?[new.registration.port]?.first(where: { $0.identity?.service == new.service }),
+                let id = twin.identity?.id
+            else { continue }
             let isDrained: Bool = twin.health?.drain.map { $0.host == nil } == true
-            return [
+            plans[index].result.warnings.append(
                 "the instance \(id) has the same address" + (isDrained ? ", and its drain does not cover this one" : "")
-            ]
+            )
         }
+    }
+
+    private func warnings(about new: Registration, replacing current: Entry) -> [String] {
         if let origin = current.sourceOrigin { return ["an undo will not return it to the \(origin.source) source"] }
-        guard let old = current.health, old.localRegistrant != nil, let node = instance.health?.node, !node.isEmpty,
+        guard let old = current.health, old.localRegistrant != nil, let node = new.instance?.health?.node,
+            !node.isEmpty,
             node != old.node
         else { return [] }
         return ["its check of a local address moves from node \(old.node) to \(node)"]
@@ -214,7 +229,7 @@ struct ApplyWriter: Sendable {
         }
         var policy: RoutingPolicy = wanted.policy
         policy.managedBy = manager
-        return (result, try writer.put(policy, of: wanted.service))
+        return (result, try policy.put(of: wanted.service, in: tenant, registry, limit: RoutingPolicy.maxPerNamespace))
     }
 
     // MARK: Managers

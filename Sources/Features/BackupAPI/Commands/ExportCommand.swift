@@ -19,7 +19,8 @@ struct ExportCommand: AsyncParsableCommand {
             edited and loaded with 'regdns import'. With the operator token, --namespace selects the namespace. For \
             disaster recovery, use 'regdns backup' instead.
 
-            With --catalog, the file is for 'regdns apply'. It is YAML, or JSON if its name ends in .json.
+            With --catalog, the file is for 'regdns apply'. It is YAML, or JSON with --output json or a name \
+            that ends in .json.
             """,
             examples: "regdns export registry.jsonl", "regdns export --catalog services.yaml",
             "regdns export --namespace shop --token-file operator.token > shop.jsonl"))
@@ -87,7 +88,7 @@ struct ExportCommand: AsyncParsableCommand {
         }
         if let managedBy, export.count == 0 { ApplyReport.printErrors(["--managed-by \(managedBy): has no entries"]) }
         let named = CatalogFile.Format(fileName: String(target?.split(separator: "/").last ?? ""))
-        let lines: [String] = export.lines(as: named ?? (client.output == .json ? .json : .yaml))
+        let lines: [String] = export.lines(as: client.output == .json ? .json : named ?? .yaml)
         try await LineWriter.write(to: target) { writer in for line in lines { try writer.write(Array(line.utf8)) } }
         if export.omittedCount > 0 {
             StandardStreams.printError(
