@@ -42,10 +42,21 @@ package struct CatalogInstance: Sendable {
         if let problem = registration.host.listenAddressProblem {
             problems.append(CatalogProblem("endpoint: \(problem); write an address that clients can reach"))
         }
-        if registration.instance?.endpointType != "user", case .unusable(let reason) = EndpointAddress(endpoint) {
-            let remedy: String = "fix it, or set the type user if it need not resolve"
-            problems.append(CatalogProblem("endpoint: \(PlainText.quoted(endpoint)): \(reason); \(remedy)"))
+        if let unusableEndpoint { problems.append(unusableEndpoint) }
+    }
+
+    /// The problem of an endpoint that can only be meant as an address, but is not one.
+    package var mistypedAddress: CatalogProblem? {
+        registration.text.isEmpty && EndpointAddress.resemblesAddress(endpoint) ? unusableEndpoint : nil
+    }
+
+    private var unusableEndpoint: CatalogProblem? {
+        guard registration.instance?.endpointType != "user", case .unusable(let reason) = EndpointAddress(endpoint)
+        else {
+            return nil
         }
+        let remedy: String = "fix it, or set the type user if it need not resolve"
+        return CatalogProblem("endpoint: \(PlainText.quoted(endpoint)): \(reason); \(remedy)")
     }
 
     /// Decodes an entry for `regdns apply`, which has the limits of a registration.

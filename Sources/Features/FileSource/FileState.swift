@@ -12,7 +12,7 @@ struct FileState: Sendable {
     private(set) var content: SourceFile?
     /// The error from the latest read, if it failed.
     private(set) var parseError: CatalogProblem?
-    /// The instances that only an earlier content lists. Nil unless the content has a mistake.
+    /// The instances that only an earlier content has without a mistake. Nil unless the content has one.
     private var retained: [SourceItem]?
     /// The incomplete entries that no edit has added, and that therefore do not prevent removals.
     private var tolerated: Set<[UInt8]>?
@@ -23,16 +23,15 @@ struct FileState: Sendable {
 
     mutating func update(to file: SourceFile) {
         let previous: [SourceItem] = items
-        let hasMistake: Bool = file.invalidEntries.contains {
-            !$0.isIncomplete || tolerated?.contains($0.text) == false
-        }
+        let faulty: [SourceFile.InvalidEntry] = file.invalidEntries + file.mistyped.map(\.entry)
+        let hasMistake: Bool = faulty.contains { !$0.isIncomplete || tolerated?.contains($0.text) == false }
         (content, parseError) = (file, nil)
         if hasMistake {
-            let listed: Set<String> = Set(file.items.map(\.id))
+            let listed: Set<String> = Set(file.items.map(\.id)).subtracting(newlyMistyped.map(\.id))
             retained = previous.filter { !listed.contains($0.id) }
-            tolerated = tolerated ?? Set(file.invalidEntries.map(\.text))
+            tolerated = tolerated ?? Set(faulty.map(\.text))
         } else {
-            (retained, tolerated, knowsInstances) = (nil, Set(file.invalidEntries.map(\.text)), true)
+            (retained, tolerated, knowsInstances) = (nil, Set(faulty.map(\.text)), true)
         }
     }
 
@@ -51,9 +50,20 @@ struct FileState: Sendable {
             reading.warnings = (content?.invalidEntries ?? []).map {
                 "\($0.problem.location(in: path)): \($0.problem.error); \(effect)"
             }
+            for (_, entry) in newlyMistyped {
+                reading.warnings.append(
+                    "\(entry.problem.location(in: path)): \(entry.problem.error); the file is \(remedy)")
+            }
         }
         return reading
     }
 
-    private var items: [SourceItem] { (content?.items ?? []) + (retained ?? []) }
+    private var newlyMistyped: [(id: String, entry: SourceFile.InvalidEntry)] {
+        content?.mistyped.filter { tolerated?.contains($0.entry.text) == false } ?? []
+    }
+
+    private var items: [SourceItem] {
+        let retainedIDs: Set<String> = Set(retained?.map(\.id) ?? [])
+        return (content?.items ?? []).filter { !retainedIDs.contains($0.id) } + (retained ?? [])
+    }
 }

@@ -7,12 +7,12 @@ import RegistryStore
 
 /// The instances of a catalog file. The file name is the namespace.
 struct SourceFile: Sendable {
-    /// An entry that is not registered.
+    /// An entry that is not registered, or does not resolve.
     struct InvalidEntry: Sendable {
         let problem: CatalogProblem
-        /// The entry as JSON.
+        /// Identifies the mistake across edits of the file.
         let text: [UInt8]
-        /// Whether it lacks its service or endpoint. A deployment may have been running with such an entry all along.
+        /// Whether it lacks a service or an address. A deployment may have been running with such an entry all along.
         let isIncomplete: Bool
     }
 
@@ -23,6 +23,8 @@ struct SourceFile: Sendable {
 
     private(set) var items: [SourceItem] = []
     private(set) var invalidEntries: [InvalidEntry] = []
+    /// The items whose endpoint is plainly a mistyped address, so that they do not resolve.
+    private(set) var mistyped: [(id: String, entry: InvalidEntry)] = []
     /// The likely mistakes, each with the location of its first occurrence.
     private(set) var warnings: [(problem: CatalogProblem, occurrences: Int)] = []
 
@@ -59,6 +61,10 @@ struct SourceFile: Sendable {
                 }
                 let registration: Registration = try Self.registration(of: instance, id: id, targetPolicy)
                 items.append(SourceItem(namespace: namespace, registration: registration))
+                if let problem = instance.mistypedAddress {
+                    let text: [UInt8] = Array(instance.endpoint.utf8)
+                    mistyped.append((id, InvalidEntry(problem: item.locating(problem), text: text, isIncomplete: true)))
+                }
             } catch {
                 invalidEntries.append(
                     InvalidEntry(

@@ -29,6 +29,25 @@ package enum EndpointAddress: Equatable, Sendable {
         self = Self.parse(authority: authority, defaultPort: defaultPort)
     }
 
+    /// Whether the text can only be meant as one address. Lists, connection strings and values with a path are not.
+    package static func resemblesAddress(_ text: String) -> Bool {
+        if text.hasPrefix("http//") || text.hasPrefix("https//") { return true }
+        var authority: Substring = text[...]
+        if let scheme = ["http://", "https://", "tcp://", "udp://"].first(where: text.hasPrefix) {
+            authority = text.dropFirst(scheme.count).prefix { $0 != "/" }
+        }
+        guard authority.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isWholeNumber || ".:-_[]".contains($0)) })
+        else { return false }
+        if authority.hasPrefix("[") { return authority.contains(":") }
+        let parts: [Substring] = authority.split(separator: ":", omittingEmptySubsequences: false)
+        guard parts.count <= 2, let host = parts.first else { return false }
+        let port: Substring = parts.dropFirst().first ?? ""
+        // Some clients accept the name of a port, or a range.
+        guard port.allSatisfy(\.isWholeNumber) else { return false }
+        let isDottedNumber: Bool = host.contains(".") && host.allSatisfy { $0.isWholeNumber || $0 == "." }
+        return isDottedNumber || !port.isEmpty || UInt16(text) != nil
+    }
+
     private static func parse(authority: Substring, defaultPort: Int) -> EndpointAddress {
         if authority.isEmpty { return .unusable(reason: "no host") }
         if authority.hasPrefix("[") {

@@ -77,31 +77,12 @@ struct InstanceOptions: ParsableArguments {
     /// Throws if the endpoint is meant as an address, but is not one. Other endpoints without an address, such as the
     /// path of a socket, are valid for clients of the HTTP API, and an instance with a text has a TXT record.
     func rejectMistypedAddress() throws(UserError) {
-        guard type != "user", text == nil, Self.resemblesAddress(endpoint),
+        guard type != "user", text == nil, EndpointAddress.resemblesAddress(endpoint),
             case .unusable(let reason) = EndpointAddress(endpoint)
         else { return }
         throw UserError(
             what: "ENDPOINT", why: "\(PlainText.quoted(endpoint, limit: 128)) is not a valid address: \(reason)",
             remedy: "use a HOST:PORT such as 10.0.0.8:8000, or add --type user to register it without DNS records")
-    }
-
-    /// Whether the text can only be meant as one address. Lists, connection strings and values with a path are not.
-    private static func resemblesAddress(_ text: String) -> Bool {
-        if text.hasPrefix("http//") || text.hasPrefix("https//") { return true }
-        var authority: Substring = text[...]
-        if let scheme = ["http://", "https://", "tcp://", "udp://"].first(where: text.hasPrefix) {
-            authority = text.dropFirst(scheme.count).prefix { $0 != "/" }
-        }
-        guard authority.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isWholeNumber || ".:-_[]".contains($0)) })
-        else { return false }
-        if authority.hasPrefix("[") { return authority.contains(":") }
-        let parts: [Substring] = authority.split(separator: ":", omittingEmptySubsequences: false)
-        guard parts.count <= 2, let host = parts.first else { return false }
-        let port: Substring = parts.dropFirst().first ?? ""
-        // Some clients accept the name of a port, or a range.
-        guard port.allSatisfy(\.isWholeNumber) else { return false }
-        let isDottedNumber: Bool = host.contains(".") && host.allSatisfy { $0.isWholeNumber || $0 == "." }
-        return isDottedNumber || !port.isEmpty || UInt16(text) != nil
     }
 
     /// Parses the value of `--ttl`.
