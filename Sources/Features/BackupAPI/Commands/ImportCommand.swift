@@ -74,7 +74,8 @@ struct ImportCommand: AsyncParsableCommand {
         var importer = RegistryImport(
             upload: EntryUpload(server: server.server, isLossless: isLossless), keySpace: keySpace,
             skipsSharedKeys: skipSharedKeys, existing: existing, lease: lease, isDryRun: isDryRun)
-        let preview = try await ImportPreview(of: importer, reading: &lines, over: replaced)
+        var preview = try await ImportPreview(of: importer, reading: &lines, over: replaced)
+        try await preview.findDiscoveredInstances(on: server)
         progress.clear()
         let change: UndoableChange? = try await prepare(preview, isKnown: keySpace != nil, api)
         try confirmation.warn(aboutSharedKeys: preview.sharedKeyCount, prompts: !yes && !isDryRun) {

@@ -17,6 +17,8 @@ struct ImportPreview {
     private(set) var sharedKeyCount: Int = 0
     /// The names of the first shared keys.
     private(set) var sharedKeys: [String] = []
+    /// The hashes of the IDs of the instances that the import overwrites.
+    private var overwritten: Set<Int> = []
     /// False if a pipe has more lines than the pass has seen.
     private(set) var isComplete: Bool = true
 
@@ -30,11 +32,13 @@ struct ImportPreview {
         var dryRun: RegistryImport = importer
         dryRun.isDryRun = true
         var (coverage, sharedKeys): (UndoCoverage, [String]) = (UndoCoverage(), [])
+        var overwritten: Set<Int> = []
         try await dryRun.run(
             &pass,
             onEntry: { outcome, entry in
                 guard outcome != .unchanged, outcome != .skipped else { return }
                 if keySpace.shares(entry.id), sharedKeys.count < Self.maxListedKeys { sharedKeys.append(entry.name) }
+                if outcome != .new, entry.id.kind == .instance { overwritten.insert(entry.id.hashValue) }
                 guard outcome != .renewed else { return }
                 let replaced: Replaced? = existing[entry.id.hashValue]
                 coverage.add(
@@ -43,6 +47,15 @@ struct ImportPreview {
                 if replaced != nil, entry.hasConsulChecks { coverage.addCheckResults() }
             })
         (self.coverage, self.sharedKeys, sharedKeyCount) = (coverage, sharedKeys, dryRun.summary.sharedKeys)
+        self.overwritten = overwritten
+    }
+
+    /// Counts the overwritten instances that belong to a source, because an undo cannot give them back.
+    mutating func findDiscoveredInstances(on server: BackupClient) async throws {
+        guard !overwritten.isEmpty else { return }
+        var discovered: Set<Int> = overwritten
+        _ = try await server.export(includesSources: false) { discovered.remove($0.id.hashValue) }
+        coverage.discoveredCount = discovered.count
     }
 }
 

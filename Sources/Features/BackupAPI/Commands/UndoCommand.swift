@@ -53,6 +53,8 @@ struct UndoCommand: AsyncParsableCommand {
         }
     }
 
+    private static let searchRemedy: String =
+        "look for the change in 'regdns history'; with etcd or Redis, list every server in --server"
     private static let skipRemedy: String = "undo the later entries first, or add --skip-changed to undo the rest"
     private static let partRemedy: String = "add --skip-changed to undo as much as possible"
 
@@ -71,7 +73,7 @@ struct UndoCommand: AsyncParsableCommand {
         let detail: String = reply.headers.first(name: "Error-Detail") ?? ""
         if reply.status == 404 {
             guard reply.body.contains(text: "History entry") else { throw .noHistory(on: api) }
-            throw UserError(.refused, what: id, why: detail, remedy: "look for the change in 'regdns history'")
+            throw UserError(.refused, what: id, why: detail, remedy: Self.searchRemedy)
         }
         if reply.status == 403, detail.contains("loopback check") {
             throw UserError(.refused, what: id, why: detail, remedy: "use the ID that 'regdns history' shows there")

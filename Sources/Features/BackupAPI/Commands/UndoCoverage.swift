@@ -5,6 +5,7 @@ import Settings
 /// Divides the changes of an import or a restore into those that an undo reverts, and those without a history.
 struct UndoCoverage: Sendable {
     private(set) var size = UndoableChange.Size()
+    var discoveredCount: Int = 0
     private var uncovered: [EntryID.Kind: Int] = [:]
     private var hasCheckResults: Bool = false
 
@@ -22,6 +23,9 @@ struct UndoCoverage: Sendable {
         var parts: [String] = uncovered.sorted { $0.key.noun < $1.key.noun }.map { kind, count in
             let noun: String = kind == .key ? "plain key" : kind.noun
             return "\(count) " + (count == 1 ? noun : kind == .directory ? "directories" : noun + "s")
+        }
+        if discoveredCount > 0 {
+            parts.append("\(discoveredCount) discovered instance" + (discoveredCount == 1 ? "" : "s"))
         }
         if hasCheckResults { parts.append("the results of Consul checks") }
         guard let last = parts.popLast() else { return }

@@ -70,6 +70,7 @@ struct UndoWriter: Sendable {
             due.append(index)
         }
         for phase in UndoStep.Phase.allCases {
+            if phase == .deletions { await awaitReplacements(among: due.map { steps[$0] }) }
             await revert(steps, at: due.filter { steps[$0].phase == phase }, into: &results)
         }
         // The deletions may have made room.
@@ -81,6 +82,26 @@ struct UndoWriter: Sendable {
             results[index] = steps[index].with(results[first].status, results[first].reason)
         }
         return results
+    }
+
+    /// Waits while the deletions would leave a service with only instances whose checks have not passed yet.
+    private func awaitReplacements(among steps: [UndoStep]) async {
+        let deadline: ContinuousClock.Instant = .now + .seconds(30)
+        let deleted: [InstanceAttributes] = steps.filter { $0.phase == .deletions }.compactMap(\.state.instance)
+        let deletedIDs: Set<String> = Set(deleted.map(\.id))
+        let restored: Set<String> = Set(steps.compactMap(\.before?.instance?.id))
+        for service in Set(deleted.map(\.service)) where !restored.isEmpty {
+            while ContinuousClock.now < deadline {
+                let entries: [Entry] = registry.instances(namespace: tenant, service: service)
+                let healthy: [String] = entries.filter(\.isHealthy).map { $0.identity?.id ?? "" }
+                let isPending: Bool = entries.contains {
+                    restored.contains($0.identity?.id ?? "") && $0.health?.results.contains(where: \.isPending) == true
+                }
+                guard isPending, !healthy.isEmpty, healthy.allSatisfy(deletedIDs.contains),
+                    (try? await Task.sleep(for: .milliseconds(100))) != nil
+                else { break }
+            }
+        }
     }
 
     private func revert(_ steps: [UndoStep], at due: [Int], into results: inout [UndoStep]) async {
