@@ -164,7 +164,8 @@ let features: [Target] = [
         "Features/BackupAPI",
         [
             "APISupport", "Basics", "Catalog", "CommandSupport", "Cryptography", "DNSWire", "FeatureAPI", "Files",
-            "HTTPClient", "HTTPServer", "HealthChecks", "History", "JSON", "RegistryClient", "RegistryStore",
+            "HTTPClient", "HTTPServer", "HealthChecks", "History", "JSON", "RegistryClient", "RegistryService",
+            "RegistryStore",
             "ServerRuntime", "Settings", "ArgumentParser", "NIOCore", "NIOHTTP1",
         ]),
     module(

@@ -93,29 +93,6 @@ extension Registry {
         }
     }
 
-    /// Returns the limit that `intents` would exceed, without changing anything.
-    package func limitExceeded(by intents: [Intent]) -> RegistryError? {
-        locked { state in
-            do throws(RegistryError) {
-                _ = try state.core.dryRun(intents, now: clock.now)
-            } catch {
-                // The caller applies them in several batches.
-                if case .limitExceeded(let limit, _, _) = error, limit != "intents" { return error }
-            }
-            return nil
-        }
-    }
-
-    /// Returns how many more instances `--namespace-capacity` allows, or nil if there is no such limit.
-    package func instanceRoom(in namespace: Namespace) -> Int? {
-        let capacity: Int = namespaceCapacity
-        guard capacity >= 0 else { return nil }
-        return locked { state in
-            guard let index = state.core.namespaces[namespace] else { return capacity }
-            return max(0, capacity - state.core.clientInstanceCount(in: index))
-        }
-    }
-
     /// Announces writes that reach the external store without `plan`.
     package func expect(_ writes: [ExpectedWrite]) {
         guard !writes.isEmpty else { return }

@@ -741,8 +741,9 @@ paths:
                 required: [results]
                 properties:
                   results: {type: array, items: {$ref: '#/components/schemas/ApplyResult'}}
-                  room: {type: integer, description: 'How many more instances fit in the namespace; present only with --namespace-capacity, which a dry run does not check'}
-                  needed_room: {type: integer, description: 'How much of that room the items would take; present with room in a dry run'}
+                  needed_room: {$ref: '#/components/schemas/ApplyRoom'}
+                  room: {$ref: '#/components/schemas/ApplyRoom'}
+                  warning: {type: string, description: 'Present if the node cannot reach at least half of its cluster'}
   /api/v1/backup:
     get:
       operationId: Backup
@@ -1820,6 +1821,16 @@ components:
       example:
         instances: [{service_name: db, endpoint: '10.0.0.1:5432', priority: 10}]
         policies: [{service: db, failover: true}]
+    ApplyRoom:
+      type: object
+      description: >-
+        In a dry run, what the items would add to the namespace (needed_room), and how much of that is free if it has a
+        limit (room). The client compares them, because one run can have several requests
+      additionalProperties: false
+      properties:
+        instances: {type: integer}
+        policies: {type: integer}
+        bytes: {type: integer, description: 'An estimate'}
     ApplyResult:
       type: object
       description: What happened to one item of the request or, in a dry run, what would happen

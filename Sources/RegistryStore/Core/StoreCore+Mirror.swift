@@ -193,7 +193,8 @@ extension StoreCore {
     /// Plans intents by applying them and rolling them back, so they are rejected for the same reasons as in the
     /// built-in store.
     mutating func dryRun(
-        _ intents: [Intent], isOperatorRestore: Bool = false, now: Moment
+        _ intents: [Intent], isOperatorRestore: Bool = false, now: Moment,
+        beforeRollback inspect: (borrowing StoreCore) -> Void = { _ in }
     ) throws(RegistryError) -> [PlannedWrite] {
         let countersBefore = counters
         var batch = beginBatch()
@@ -210,6 +211,7 @@ extension StoreCore {
         } catch {
             failure = error
         }
+        inspect(self)
         rollBack(batch, now: now)
         for intent in intents { dropEmpty(intent.namespace) }
         counters = countersBefore

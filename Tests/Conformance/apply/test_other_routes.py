@@ -64,6 +64,24 @@ class CatalogFiles(ApplyTest):
                 self.edit(DB)
                 self.expect("db")
 
+    def test_a_mistyped_address_retains_the_previous_instance(self):
+        for name in ({"service_name": "db"}, {"service_name": "db", "instance_id": "db-1"}):
+            with self.subTest(name):
+                self.start(name | {"endpoint": "10.0.0.2:1"})
+                self.edit(name | {"endpoint": "10.0.0.300:1"}, entry("new-1"))
+                self.expect("db", "new")
+                self.assertEqual(self.node.addresses("db"), ["10.0.0.2"])
+                self.assertIn("10.0.0.300", str(self.node.call("GET", "/api/v1/status")["degraded"]))
+                self.edit(name | {"endpoint": "10.0.0.3:1"})
+                self.expect("db")
+                wait_for(lambda: self.node.addresses("db") == ["10.0.0.3"], "the address has changed")
+
+    def test_endpoints_without_an_address_do_not_prevent_removals(self):
+        mistyped = entry("db-1", "10.0.0.300:1")
+        self.start(mistyped, entry("old-1"))
+        self.edit(mistyped, entry("socket-1", "/run/app.sock"))
+        self.expect("db", "socket")
+
     def test_an_invalid_entry_does_not_affect_other_files(self):
         self.start(DB)
         self.edit(WEB, name="default.yml")
@@ -114,6 +132,14 @@ class Import(ApplyTest):
     def lines(self, **fields):
         instance = entry("db-1", {"type": "tcp", "value": "10.0.0.1:5432"}, lease="never", **fields)
         return f"{json.dumps(HEADER)}\n{json.dumps({'instance': instance})}\n"
+
+    def test_a_discovered_instance_cannot_be_undone(self):
+        node = self.server("--catalog-files", self.tree({"default.yaml": catalog_text([entry("db-1", "10.9.0.1:1")])}))
+        wait_for(lambda: instances(node), "the file is loaded")
+        for flags in (["--dry-run"], []):
+            result = self.succeed(node, "import", *flags, stdin=self.lines())
+            self.assertIn("1 discovered instance, which an undo will not revert", result.stderr)
+        self.assertNotIn("discovered", self.succeed(node, "import", stdin=self.lines(weight=5)).stderr)
 
     def test_an_unknown_field_gets_a_warning(self):
         node = self.server()

@@ -67,6 +67,12 @@ class Undo(ApplyTest):
         self.succeed(node, "undo", history(node)[0]["id"])
         self.sync(node, "team", *wanted, unchanged=MANY + 2)
 
+    def test_a_policy_is_listed_once(self):
+        node = self.server()
+        self.sync(node, "team", (), [POLICY])
+        result = self.succeed(node, "undo", history(node)[0]["id"], "--output", "table")
+        self.assertEqual(result.stdout, "deleted the policy of web\n")
+
     def test_a_later_change_refuses_the_whole_undo(self):
         node = self.server()
         self.sync(node, "team", fleet(3))

@@ -2,6 +2,7 @@ import APISupport
 import Basics
 import Catalog
 import HTTPServer
+import HealthChecks
 import JSON
 import RegistryStore
 
@@ -44,6 +45,14 @@ struct ApplyAPI: Sendable {
         }
         let targets: [ApplyWriter.Target] = try Self.targets(in: invocation.call.body, mayPrune: name != nil)
         try api.writer.checkContent(failing: Self.failure.message)
+        do throws(RegistryError) {
+            // An outdated copy would show no difference, and would hide entries from a prune.
+            for namespace in [invocation.namespace, invocation.namespace.with(.policies)] {
+                try await api.externalStore?.catchUp(with: .all, in: namespace)
+            }
+        } catch {
+            throw APIError(error, failing: Self.failure.message)
+        }
         WriteAuthor.current?.note = name.map { "apply of \($0)" } ?? "apply"
         let writer = ApplyWriter(
             NamespaceWriter(
@@ -51,11 +60,23 @@ struct ApplyAPI: Sendable {
                 isDryRun: isDryRun), manager: name ?? "", takesOver: try flag("take_over"))
         let results: [ApplyResult] = try await writer.apply(targets)
         var fields: [(String, JSONValue)] = [("results", .array(results.map(\.json)))]
-        if let room = api.registry.instanceRoom(in: invocation.namespace) {
-            fields.append(("room", .integer(room)))
-            if isDryRun { fields.append(("needed_room", .integer(results.count(where: \.needsRoom)))) }
+        if isDryRun {
+            let needs: ApplyRoom = results.map(\.needs).reduce(ApplyRoom(), +)
+            fields += [
+                ("needed_room", needs.json), ("room", needs.free(in: invocation.namespace, of: api.registry).json),
+            ]
         }
+        if let warning = isolationWarning { fields.append(("warning", .string(warning))) }
         return .json(.ok, .object(fields))
+    }
+
+    /// A gossip node accepts writes even if most of the cluster has gone on without it.
+    private var isolationWarning: String? {
+        let nodes: [String: NodeStatus] = api.registry.isMirror ? [:] : api.health.membership.view.nodes
+        let failed: Int = nodes.values.count { if case .failed = $0 { true } else { false } }
+        guard failed > nodes.values.count(where: { $0 == .alive }) else { return nil }
+        return "node \(api.registry.node) cannot reach \(failed) of its peers, so it may lack their changes; "
+            + "repeat the apply once they are back"
     }
 
     private static func targets(in body: [UInt8], mayPrune: Bool) throws(APIError) -> [ApplyWriter.Target] {

@@ -17,10 +17,10 @@ struct ApplyClient: Sendable {
     var server: PinnedServer
     let manager: String?
     let takesOver: Bool
-    /// How many more instances the namespace could hold at the latest response. Nil if there is no limit.
-    private(set) var room: Int?
-    /// How much of that room the dry runs so far would take.
-    private(set) var neededRoom: Int = 0
+    /// What the namespace had free during the dry runs so far, and what they need of it.
+    private(set) var room: (free: ApplyRoom, needed: ApplyRoom) = (ApplyRoom(), ApplyRoom())
+    /// Why the server's results may be outdated, according to its latest response.
+    private(set) var warning: String?
 
     init(server: PinnedServer, manager: String?, takesOver: Bool = false) {
         (self.server, self.manager, self.takesOver) = (server, manager, takesOver)
@@ -67,17 +67,18 @@ struct ApplyClient: Sendable {
         let path: String =
             "/api/v1/instances?status=ALL&fields=status,health&service_name=\(PercentEncoding.part(service))"
         while true {
-            var (healthy, isProbing): (Set<String>, Bool) = ([], false)
+            var (healthy, pendingTypes, isServed): (Set<String>, Set<String>, Bool) = ([], [], false)
             try await server.objects(path, .within(1)) { json in
+                let isUp: Bool = json.text("status") == "UP"
+                isServed = isServed || isUp
                 guard ids.contains(json.text("id")) else { return }
-                if json.text("status") == "UP" { healthy.insert(json.text("id")) }
-                // A TTL check waits for its client, which may never report.
+                if isUp { healthy.insert(json.text("id")) }
                 let checks: [JSONValue] = json.member("health")?.elements("checks") ?? []
-                if checks.contains(where: { $0.member("pending") == true && $0.text("type") != "ttl" }) {
-                    isProbing = true
-                }
+                pendingTypes.formUnion(checks.filter { $0.member("pending") == true }.map { $0.text("type") })
             }
-            guard isProbing, ContinuousClock.now < deadline else { return healthy }
+            // The client of a TTL check may never report, so only an outage is worth waiting for it.
+            if !isServed || !healthy.isEmpty { pendingTypes.remove("ttl") }
+            guard !pendingTypes.isEmpty, ContinuousClock.now < deadline else { return healthy }
             try await Task.sleep(for: .milliseconds(250))
         }
     }
@@ -133,8 +134,9 @@ struct ApplyClient: Sendable {
         try server.accept(reply)
         let document: JSONValue = try server.api.document(reply)
         let results: [ApplyResult] = document.elements("results").compactMap(ApplyResult.init)
-        room = document.member("room")?.int64Value.map { Int($0) }
-        if isDryRun { neededRoom += Int(document.member("needed_room")?.int64Value ?? 0) }
+        room.free.amounts.merge(ApplyRoom(document.member("room")).amounts) { $1 }
+        room.needed = room.needed + ApplyRoom(document.member("needed_room"))
+        warning = document.member("warning")?.stringValue
         guard results.count == batch.count else {
             throw server.api.unexpected(reply, "does not have a result for each entry")
         }

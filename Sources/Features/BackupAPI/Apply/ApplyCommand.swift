@@ -51,7 +51,13 @@ struct ApplyCommand: AsyncParsableCommand {
         var planned: [ApplyItem] = []
         try await server.send(input.items, isDryRun: true) { planned.append($0) }
         let unlisted: [ApplyItem] = try await deletions(after: input, on: server)
-        if !unlisted.isEmpty { try await server.send(unlisted, isDryRun: true) { planned.append($0) } }
+        do throws(UserError) {
+            if !unlisted.isEmpty { try await server.send(unlisted, isDryRun: true) { planned.append($0) } }
+        } catch {
+            ApplyReport.printErrors(["--prune: cannot delete the entries of that name that the files do not list"])
+            throw error
+        }
+        ApplyReport.printErrors(server.warning.map { [$0] } ?? [])
 
         let due: [ApplyItem] = planned.filter(\.result.action.isWrite)
         let (onlyReports, report): (Bool, ApplyReport) = (isDryRun || failsOnDifference, ApplyReport(planned))
@@ -59,7 +65,7 @@ struct ApplyCommand: AsyncParsableCommand {
             report.print(as: client.format, onlyReports ? .dryRun : .refused)
             return try ApplyReport.fail(for: report.refusals, status: .refused, effect: "nothing was written")
         }
-        if let error = lackOfRoom(on: server, for: due) {
+        if let error = server.room.needed.shortage(in: server.room.free, prunes: due.contains { $0.entry == nil }) {
             report.print(as: client.format, onlyReports ? .dryRun : .refused)
             throw error
         }
@@ -76,16 +82,6 @@ struct ApplyCommand: AsyncParsableCommand {
         let policies: [ApplyItem] = planned.filter { $0.instance == nil && !(onlyReports && $0.result.action.isWrite) }
         ApplyReport.printErrors(await server.policyWarnings(of: Set(policies.map(\.service))))
         if failsOnDifference, !due.isEmpty { throw ExitStatus.refused }
-    }
-
-    private func lackOfRoom(on server: ApplyClient, for due: [ApplyItem]) -> UserError? {
-        guard let room = server.room, server.neededRoom > room else { return nil }
-        let deletes: Bool = due.contains { $0.instance != nil && $0.result.action == .delete }
-        let alternative: String = ", or apply the removals without the additions first, since pruning comes last"
-        return UserError(
-            .refused, what: "apply",
-            why: "needs room for \(server.neededRoom) more instances, but the namespace has room for \(room)",
-            remedy: "raise --namespace-capacity" + (deletes ? alternative : ""))
     }
 
     private func checkFlags() throws(UserError) {

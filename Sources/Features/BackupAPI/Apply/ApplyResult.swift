@@ -15,8 +15,8 @@ struct ApplyResult: Sendable {
     var fields: [FieldChange] = []
     /// The effects that the fields do not show. Only a dry run has them.
     var warnings: [String] = []
-    /// Whether the write adds to the instances that `--namespace-capacity` counts. It is not sent.
-    var needsRoom: Bool = false
+    /// What the write adds to the namespace. A response has only the sum of its results.
+    var needs = ApplyRoom()
 
     static func refused(_ reason: String) -> ApplyResult { ApplyResult(action: .refused, reason: reason) }
 

@@ -52,21 +52,33 @@ struct ApplyWriter: Sendable {
         for batch in targets.batches(of: Self.concurrency) {
             for outcome in await batch.concurrentMap({ await outcome(of: $0) }) { plans.append(try outcome.get()) }
         }
-        if writer.isDryRun { warnAboutTwins(in: &plans, of: targets) }
+        if writer.isDryRun {
+            warnAboutTwins(in: &plans, of: targets)
+            try measure(&plans)
+        }
+        return plans.map(\.result)
+    }
+
+    /// Adds the bytes of all plans to the needs of the first, or refuses a plan that exceeds a limit. They are measured
+    /// together, because instances share the memory of their service and tags.
+    private func measure(_ plans: inout [Plan]) throws(APIError) {
         // Deletions come last, so they make no room for the writes.
         let puts: [Intent] = plans.filter { $0.result.action != .delete }.flatMap(\.intents)
-        guard writer.isDryRun, !puts.isEmpty, let error = registry.limitExceeded(by: puts) else {
-            return plans.map(\.result)
+        guard !puts.isEmpty else { return }
+        do throws(RegistryError) {
+            plans[0].result.needs.amounts[.bytes] = try registry.growth(by: puts)
+        } catch .limitExceeded(let limit, _, _) where limit != "namespace_capacity" {
+            let exceeded: [RegistryError?] = plans.map {
+                $0.intents.isEmpty ? nil : registry.limitExceeded(by: $0.intents)
+            }
+            if let first = exceeded.firstIndex(where: { $0 != nil }), let error = exceeded[first] {
+                plans[first].result = .refused(APIError(error, failing: "").detail)
+            } else if let error = registry.limitExceeded(by: puts) {
+                throw APIError(.forbidden, ApplyAPI.failure.message, detail: APIError(error, failing: "").detail)
+            }
+        } catch {
+            // The client checks the capacity for all its requests, and a conflict is resolved by the real run.
         }
-        // The client adds up the instances of all its requests.
-        if case .limitExceeded("namespace_capacity", _, _) = error { return plans.map(\.result) }
-        let culprits: [RegistryError?] = plans.map { $0.intents.isEmpty ? nil : registry.limitExceeded(by: $0.intents) }
-        guard let first = culprits.firstIndex(where: { $0 != nil }) else {
-            throw APIError(.forbidden, ApplyAPI.failure.message, detail: APIError(error, failing: "").detail)
-        }
-        var results: [ApplyResult] = plans.map(\.result)
-        results[first] = .refused(APIError(culprits[first] ?? error, failing: "").detail)
-        return results
     }
 
     private func outcome(of target: Target) async -> Result<Plan, APIError> {
@@ -153,7 +165,7 @@ struct ApplyWriter: Sendable {
             let remedy: String = "run the apply on the node that should probe it, with --server 127.0.0.1:PORT"
             return (.refused("only a local client may add a check of a loopback address; \(remedy)"), [])
         }
-        result.needsRoom = current?.isFromSource ?? true
+        if current?.isFromSource != false { result.needs.amounts[.instances] = 1 }
         if writer.isDryRun, let current { result.warnings = warnings(about: admitted, replacing: current) }
         for case let entry? in [holder, atKey] { result = refusal(toReplace: entry, by: wanted) ?? result }
         return (result, Intent.put(.registration(admitted), at: key, in: tenant, lease: .permanent, over: current))
@@ -229,7 +241,8 @@ struct ApplyWriter: Sendable {
         }
         var policy: RoutingPolicy = wanted.policy
         policy.managedBy = manager
-        return (result, try policy.put(of: wanted.service, in: tenant, registry, limit: RoutingPolicy.maxPerNamespace))
+        if result.action == .create { result.needs.amounts[.policies] = 1 }
+        return (result, try writer.put(policy, of: wanted.service))
     }
 
     // MARK: Managers

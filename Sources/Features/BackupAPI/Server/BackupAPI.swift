@@ -30,6 +30,7 @@ struct BackupAPI: Sendable {
     var scopeRules: [any ScopedAccess.Rule] = []
     /// Returns the etcd store's keys outside the SkyDNS prefix, or nil for other stores.
     var externalKeys: @Sendable () async throws(APIError) -> ExternalKeys? = { nil }
+    var externalStore: (any ExternalStore)?
 
     func addRoutes(to routes: inout RouteTable<Operation>) {
         func operation(

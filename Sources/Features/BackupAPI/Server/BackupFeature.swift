@@ -1,6 +1,7 @@
 package import CommandSupport
 package import FeatureAPI
 import History
+import RegistryService
 package import Settings
 
 /// Serves apply, export, import, backup, restore and undo.
@@ -18,7 +19,8 @@ package struct BackupFeature: Feature {
         let api = BackupAPI(
             registry: server.registry, writer: services.writer, health: services.health, leases: server.leases,
             clock: server.clock, isOpen: server.plan.isOpen, sections: server.backupSections,
-            scopeRules: server.http.scopeRules, externalKeys: server.externalKeys
+            scopeRules: server.http.scopeRules, externalKeys: server.externalKeys,
+            externalStore: server.externalStore?.store
         )
         api.addRoutes(to: &server.http.routes)
         ApplyAPI(api: api).addRoutes(to: &server.http.routes)

@@ -51,9 +51,20 @@ extension RoutingPolicy {
         }
     }
 
+    /// Returns how many more policies a tenant may have. O(n).
+    package static func room(in tenant: Namespace, _ registry: Registry) -> Int {
+        let capacity: Int = registry.namespaceCapacity
+        let limit: Int = capacity < 0 ? maxPerNamespace : min(capacity, maxPerNamespace)
+        return max(0, limit - count(in: tenant.with(.policies), registry))
+    }
+
     private static func hasFewerPolicies(than limit: Int, in namespace: Namespace, _ registry: Registry) -> Bool {
         if registry.range(namespace: namespace, lower: [], upper: nil, limit: 1).totalCount < limit { return true }
-        let entries: [Entry] = registry.range(namespace: namespace, lower: [], upper: nil).entries
-        return Set(entries.map { encodedService(ofKey: $0.key) }).count < limit
+        return count(in: namespace, registry) < limit
+    }
+
+    private static func count(in namespace: Namespace, _ registry: Registry) -> Int {
+        Set(registry.range(namespace: namespace, lower: [], upper: nil).entries.map { encodedService(ofKey: $0.key) })
+            .count
     }
 }
