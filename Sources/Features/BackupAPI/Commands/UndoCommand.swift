@@ -39,7 +39,12 @@ struct UndoCommand: AsyncParsableCommand {
         let json: JSONValue = try await send(
             "/api/v1/history/\(entry)/undo?dry_run=\(dryRun)&skip_changed=\(skipChanged)")
         let changes: [JSONValue] = json.elements("changes")
-        client.format.print(changes.map(line), json: json)
+        // Each part of a policy is a change of its own, with the same result.
+        var policies: Set<String> = []
+        let listed: [JSONValue] = changes.filter {
+            $0.text("kind") != "policy" || policies.insert($0.text("name")).inserted
+        }
+        client.format.print(listed.map(line), json: json)
         let statuses = Set(changes.map { $0.text("status") })
         if statuses.contains("failed") {
             throw UserError(.refused, what: id, why: "some writes failed", remedy: "fix the cause and repeat the undo")

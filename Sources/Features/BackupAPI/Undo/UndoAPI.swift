@@ -72,9 +72,6 @@ struct UndoAPI: Sendable {
             WriteAuthor.current?.isCommand = true
             steps = await writer.revert(steps)
         }
-        // The parts of a policy share one result.
-        var listed: Set<String> = []
-        steps = steps.filter { $0.policyService.map { listed.insert($0).inserted } ?? true }
         var fields: [(String, JSONValue)] = [
             ("dry_run", .bool(isDryRun)), ("changes", .array(steps.map(\.json))), ("warnings", .texts(warnings)),
         ]
