@@ -82,8 +82,8 @@ let services: [Target] = [
     module(
         "Services/APISupport",
         [
-            "Basics", "DNSWire", "Files", "HTTPServer", "JSON", "Metrics", "RegistryStore", "ServerRuntime", "Settings",
-            "TLS", "Logging", "NIOCore", "ServiceLifecycle",
+            "Basics", "DNSClient", "DNSWire", "Files", "HTTPServer", "JSON", "Metrics", "RegistryStore",
+            "ServerRuntime", "Settings", "TLS", "Logging", "NIOCore", "ServiceLifecycle",
         ]),
     module(
         "Services/CommandSupport",

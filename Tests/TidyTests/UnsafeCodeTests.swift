@@ -23,6 +23,7 @@ struct UnsafeCodeTests {
         "Asset.swift",
         "ByteOrder.swift",
         "Certificate.swift",
+        "CertificateAuthority.swift",
         "ChildProgram.swift",
         "CompressedBytes.swift",
         "DNSView.swift",

@@ -110,6 +110,8 @@ package struct CertificateNames: Sendable, Hashable {
     package var dnsNames: [String] = []
     /// The IP addresses among the subject alternative names.
     package var addresses: [String] = []
+
+    package init() {}
 }
 
 extension CertificateNames: CustomStringConvertible {

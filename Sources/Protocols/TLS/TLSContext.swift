@@ -81,10 +81,10 @@ import NIOCore
             unsafe SSL_set_ex_data(ssl, 0, UnsafeMutableRawPointer(certificate))
             return isGood
         }
-        guard let authorities = try parts.readAuthorities() else {
+        if parts.authorities == nil || parts.addsSystemAuthorities {
             guard unsafe SSL_CTX_set_default_verify_paths(pointer) == 1 else { throw Self.error(.authorities) }
-            return
         }
+        guard let authorities = try parts.readAuthorities() else { return }
         let store = unsafe SSL_CTX_get_cert_store(pointer)
         // Every certificate of the CA bundle is a trust anchor, even an intermediate one, as in Go and curl.
         unsafe X509_STORE_set_flags(store, UInt(X509_V_FLAG_PARTIAL_CHAIN))
@@ -98,11 +98,7 @@ import NIOCore
         guard let chain = try parts.readCertificate(), let first = chain.first else { return }
         ERR_clear_error()
         let text = parts.key ?? []
-        guard let key = unsafe copenssl_private_key(text, Int32(clamping: text.count)) else {
-            throw TLSMaterialError(
-                part: .key, why: "does not contain a readable private key",
-                expected: "-----BEGIN PRIVATE KEY-----, not encrypted")
-        }
+        guard let key = unsafe copenssl_private_key(text, Int32(clamping: text.count)) else { throw .unreadableKey }
         defer { unsafe EVP_PKEY_free(key) }
         guard unsafe X509_check_private_key(first.pointer, key) == 1 else {
             throw TLSMaterialError(

@@ -2,6 +2,8 @@
 package struct TLSMaterial: Sendable {
     /// The CA bundle, or nil for the system trust store.
     package var authorities: [UInt8]?
+    /// Whether the system trust store counts besides `authorities`.
+    package var addsSystemAuthorities: Bool = false
     /// The local certificate, followed by any intermediate certificates.
     package var certificate: [UInt8]?
     /// The private key of `certificate`.
@@ -24,6 +26,10 @@ package struct TLSMaterialError: Error, Sendable, Hashable {
     package let why: String
     /// What the file should contain.
     package let expected: String
+
+    static let unreadableKey: TLSMaterialError = TLSMaterialError(
+        part: .key, why: "does not contain a readable private key",
+        expected: "-----BEGIN PRIVATE KEY-----, not encrypted")
 }
 
 extension TLSMaterial {

@@ -56,7 +56,7 @@ enum ContainerServer: Equatable {
             case "::": "[::1]"
             default: listener.isIPv6 ? "[\(listener.host)]" : listener.host
             }
-        let isSecure = values.value(HTTPSettings.tlsCertificate) != nil
+        let isSecure = [HTTPSettings.tlsCertificate, HTTPSettings.tlsCAKey].contains { values.value($0) != nil }
         return "\(isSecure ? "https" : "http")://\(host):\(listener.port)"
     }
 }

@@ -7,10 +7,13 @@ package struct CertificateFiles: Sendable {
     package struct File: Sendable {
         package let location: String
         package let path: String
+        /// The PEM text, if it is only a part of the file and has been read already.
+        let content: [UInt8]?
 
-        package init(location: String, path: String) {
+        package init(location: String, path: String, content: [UInt8]? = nil) {
             self.location = location
             self.path = path
+            self.content = content
         }
 
         package init?(_ setting: Setting<String>, _ values: SettingValues) {
@@ -22,6 +25,10 @@ package struct CertificateFiles: Sendable {
     package let authorities: File?
     package let certificate: File?
     package let key: File?
+    /// If set, `certificate` and `key` are those of a CA, with which `ReloadableTLS` issues the certificate to use.
+    package var subject: CertificateSubject?
+    /// Whether the system's CAs count besides `authorities`.
+    package var addsSystemAuthorities: Bool = false
 
     /// The maximum file size, which is far above that of any real certificate bundle.
     private static let maxFileBytes = 4 << 20
@@ -60,13 +67,16 @@ package struct CertificateFiles: Sendable {
 
     /// Reads the files and tracks them in `watched`.
     package func read(_ watched: inout WatchedFiles) throws(UserError) -> TLSMaterial {
-        TLSMaterial(
+        var material = TLSMaterial(
             authorities: try Self.read(authorities, &watched), certificate: try Self.read(certificate, &watched),
             key: try Self.read(key, &watched))
+        material.addsSystemAuthorities = addsSystemAuthorities
+        return material
     }
 
     private static func read(_ file: File?, _ watched: inout WatchedFiles) throws(UserError) -> [UInt8]? {
         guard let file else { return nil }
+        if let content = file.content { return content }
         do {
             // Text around the PEM blocks, such as a subject name, may be in any encoding.
             return try TextDecoder.decode(watched.read(file.path, maxBytes: maxFileBytes), invalidBytes: .keep)

@@ -17,6 +17,8 @@ package final class ReloadableTLS<Configuration: RenewableTLS>: Sendable {
         var watched: WatchedFiles
         /// The current certificate's expiry time in Unix seconds, or nil if there is no certificate.
         var expiry: Int64?
+        /// Nil unless the node issues its own certificate.
+        var issued: IssuedCertificate?
         /// The error from the last reload.
         var problem: UserError?
         /// Whether a reload failed on files that may still be being written, and must be retried.
@@ -37,10 +39,10 @@ package final class ReloadableTLS<Configuration: RenewableTLS>: Sendable {
         self.files = files
         self.purpose = purpose
         var watched = WatchedFiles()
-        let material = try files.read(&watched)
+        let (material, issued) = try Self.load(files, &watched)
         do {
             side = try make(material)
-            state = Mutex(State(watched: watched, expiry: try material.certificateExpiry))
+            state = Mutex(State(watched: watched, expiry: try material.certificateExpiry, issued: issued))
         } catch {
             throw files.error(error)
         }
@@ -51,8 +53,17 @@ package final class ReloadableTLS<Configuration: RenewableTLS>: Sendable {
 
     package var certificateExpiry: Int64? { state.withLock { $0.expiry } }
 
-    /// Reloads the files if they have changed. An error is reported only if it persists until the next call.
+    /// Returns `side` for a new connection. It first renews a certificate that is due, so that no handshake fails after
+    /// the clock has jumped or the machine was suspended.
+    package func current(logger: Logger) -> Configuration {
+        renewIfDue(names: nil, logger)
+        return side
+    }
+
+    /// Reloads the files if they have changed, and renews the node's own certificate if it is due or its addresses have
+    /// changed. An error in a file is reported only if it persists until the next call.
     package func reloadIfChanged(logger: Logger) {
+        renewIfDue(names: files.subject?.names(), logger)
         let (haveChanged, needsRetry) = state.withLock { ($0.watched.haveChanged, $0.needsRetry) }
         if haveChanged || needsRetry { reload(logger, filesAreComplete: needsRetry && !haveChanged) }
     }
@@ -65,8 +76,9 @@ package final class ReloadableTLS<Configuration: RenewableTLS>: Sendable {
     package func reload(_ logger: Logger, filesAreComplete: Bool = true) {
         var watched = WatchedFiles()
         do throws(UserError) {
-            let expiry = try renew(&watched)
-            state.withLock { $0 = State(watched: watched, expiry: expiry) }
+            let (material, issued) = try Self.load(files, &watched)
+            let expiry: Int64? = try use(material)
+            state.withLock { $0 = State(watched: watched, expiry: expiry, issued: issued) }
             logger.notice("reloaded TLS certificates for \(purpose)")
         } catch {
             let isNew = state.withLock { state in
@@ -79,9 +91,39 @@ package final class ReloadableTLS<Configuration: RenewableTLS>: Sendable {
         }
     }
 
-    /// Reads and applies the files. Returns the certificate's expiry time in Unix seconds, if there is a certificate.
-    private func renew(_ watched: inout WatchedFiles) throws(UserError) -> Int64? {
-        let material = try files.read(&watched)
+    /// - Parameter names: The node's current names, or nil to assume that they have not changed.
+    private func renewIfDue(names: CertificateNames?, _ logger: Logger) {
+        guard let now = files.subject?.now() else { return }
+        let renewed: IssuedCertificate? = state.withLock { state in
+            guard let old = state.issued else { return nil }
+            let wanted: CertificateNames = names ?? old.names
+            guard old.isDue(at: now) || wanted != old.names else { return nil }
+            // The same CA has signed before, so only a lack of memory can fail here. The next call tries again.
+            guard let new = try? old.renewed(names: wanted, now: now), let expiry = try? use(new.material) else {
+                return nil
+            }
+            state.issued = new
+            state.expiry = expiry
+            return new
+        }
+        if let renewed { logger.notice("renewed the TLS certificate for \(purpose): \(renewed.names)") }
+    }
+
+    private static func load(
+        _ files: CertificateFiles, _ watched: inout WatchedFiles
+    ) throws(UserError) -> (TLSMaterial, IssuedCertificate?) {
+        let material: TLSMaterial = try files.read(&watched)
+        guard let subject = files.subject else { return (material, nil) }
+        do {
+            let issued = try IssuedCertificate(from: material, names: subject.names(), now: subject.now())
+            return (issued.material, issued)
+        } catch {
+            throw files.error(error)
+        }
+    }
+
+    /// Applies the certificates. Returns the expiry time in Unix seconds, if there is a certificate.
+    private func use(_ material: TLSMaterial) throws(UserError) -> Int64? {
         do {
             try side.renew(material)
             return try material.certificateExpiry

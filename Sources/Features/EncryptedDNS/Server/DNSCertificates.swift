@@ -19,7 +19,7 @@ final class DNSCertificates: Sendable {
     private var loaded: ReloadableTLS<DNSServerTLS> { source.withLock { $0 } }
 
     /// The configuration for a new connection.
-    var current: DNSServerTLS { loaded.side }
+    var current: DNSServerTLS { loaded.current(logger: logger) }
 
     func use(_ source: ReloadableTLS<DNSServerTLS>) { self.source.withLock { $0 = source } }
     func reload() { loaded.reload(logger) }

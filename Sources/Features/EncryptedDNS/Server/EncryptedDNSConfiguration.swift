@@ -45,11 +45,7 @@ package struct EncryptedDNSConfiguration: Sendable {
             authorities: nil, certificate: .init(EncryptedDNSSettings.certificate, values),
             key: .init(EncryptedDNSSettings.key, values), flags: ("--dns-tls-cert", "--dns-tls-key"))
         guard let (name, endpoint) = firstTLSListener(values) else { return nil }
-        if files.certificate == nil {
-            files = try CertificateFiles(
-                values, authorities: HTTPSettings.tlsClientCA, certificate: HTTPSettings.tlsCertificate,
-                key: HTTPSettings.tlsKey)
-        }
+        if files.certificate == nil { files = try .ofListeners(values) }
         guard files.certificate != nil else {
             let isHTTPS = name == EncryptedDNSSettings.https.spec.name
             throw UserError(

@@ -17,6 +17,16 @@ package enum HTTPSettings {
     package static let tlsKey = Setting(
         "tls-key", "FILE", .path,
         help: "Private key for --tls-cert (PEM, unencrypted).")
+    package static let tlsCA = Setting(
+        "tls-ca", "FILE", .path,
+        help: "Certificate of the CA that signs the certificates of all nodes (PEM). Invitations pin it.")
+    package static let tlsCAKey = Setting(
+        "tls-ca-key", "FILE", .path,
+        help: "Private key for --tls-ca (PEM, unencrypted). Enables TLS without --tls-cert: the node issues and renews "
+            + "its own certificate.")
+    package static let tlsNames = Setting(
+        "tls-name", "NAME", .certificateName, list: true,
+        help: "Host name or IP address that clients use besides the node's own, for the certificate of --tls-ca-key.")
     package static let tlsClientCA = Setting(
         "tls-client-ca", "FILE", .path,
         help: "CA bundle (PEM). Clients must present a certificate signed by one of these CAs.")
@@ -35,7 +45,7 @@ package enum HTTPSettings {
         help: "Extra Host names that loopback clients such as a reverse proxy may use: NAME, *.DOMAIN or *.")
 
     package static let all: [SettingSpec] = [
-        http.spec, metrics.spec, tlsCertificate.spec, tlsKey.spec, tlsClientCA.spec, requireHTTPS.spec,
-        trustedProxies.spec, cors.spec, allowedHosts.spec,
+        http.spec, metrics.spec, tlsCertificate.spec, tlsKey.spec, tlsCA.spec, tlsCAKey.spec, tlsNames.spec,
+        tlsClientCA.spec, requireHTTPS.spec, trustedProxies.spec, cors.spec, allowedHosts.spec,
     ]
 }

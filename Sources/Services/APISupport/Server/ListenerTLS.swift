@@ -14,9 +14,7 @@ package struct ListenerTLS: Sendable {
 
     /// Loads the configured files. Returns nil if TLS is not configured.
     init?(_ values: SettingValues) throws(UserError) {
-        let files = try CertificateFiles(
-            values, authorities: HTTPSettings.tlsClientCA, certificate: HTTPSettings.tlsCertificate,
-            key: HTTPSettings.tlsKey)
+        let files = try CertificateFiles.ofListeners(values)
         guard let first = files.first else { return nil }
         guard files.certificate != nil else {
             throw UserError(
@@ -35,7 +33,7 @@ package struct ListenerTLS: Sendable {
     ///
     /// - Parameter flag: The listener's flag, for log messages.
     package func hooks(flag: String, logger: Logger) -> TLSHooks {
-        TLSHooks(flag: flag, logger: logger) { [source] in source.side }
+        TLSHooks(flag: flag, logger: logger) { [source] in source.current(logger: logger) }
     }
 
     // MARK: Status and metrics
@@ -52,7 +50,7 @@ package struct ListenerTLS: Sendable {
     }
 }
 
-/// Reloads the listeners' TLS files when they change, and reports on the certificate's expiry.
+/// Reloads the listeners' TLS files when they change, renews the node's own certificate, and reports on its expiry.
 package struct ListenerTLSPart: Service, ServerPart {
     private let tls: ListenerTLS
     private let logger: Logger
