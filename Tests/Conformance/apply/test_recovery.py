@@ -73,6 +73,13 @@ class Undo(ApplyTest):
         result = self.succeed(node, "undo", history(node)[0]["id"], "--output", "table")
         self.assertEqual(result.stdout, "deleted the policy of web\n")
 
+    def test_a_policy_whose_parts_were_exchanged_is_reverted(self):
+        node = self.server()
+        self.sync(node, "team", (), [{"service": "web", "site_failover": ["west"]}])
+        self.sync(node, "team", (), [{"service": "web", "weighted": True, "max_answers": 2}])
+        result = self.succeed(node, "undo", history(node)[0]["id"], "--dry-run", "--output", "table")
+        self.assertEqual(result.stdout, "would revert the policy of web\n")
+
     def test_a_later_change_refuses_the_whole_undo(self):
         node = self.server()
         self.sync(node, "team", fleet(3))

@@ -44,7 +44,7 @@ struct UndoCommand: AsyncParsableCommand {
         let listed: [JSONValue] = changes.filter {
             $0.text("kind") != "policy" || policies.insert($0.text("name")).inserted
         }
-        client.format.print(listed.map(line), json: json)
+        client.format.print(listed.map { line($0, among: changes) }, json: json)
         let statuses = Set(changes.map { $0.text("status") })
         if statuses.contains("failed") {
             throw UserError(.refused, what: id, why: "some writes failed", remedy: "fix the cause and repeat the undo")
@@ -99,8 +99,11 @@ struct UndoCommand: AsyncParsableCommand {
         return APIClient(http: ServerPool(server))
     }
 
-    private func line(_ change: JSONValue) -> String {
-        let (kind, action): (String, String) = (change.text("kind"), change.text("action"))
+    private func line(_ change: JSONValue, among changes: [JSONValue]) -> String {
+        let kind: String = change.text("kind")
+        let parts: [JSONValue] =
+            kind == "policy" ? changes.filter { $0.text("kind") == kind && $0.text("name") == change.text("name") } : []
+        let action: String = Set(parts.map { $0.text("action") }).count > 1 ? "revert" : change.text("action")
         let name: String =
             (kind == "instance" ? "" : kind == "node" ? "the node " : "the \(kind) of ") + change.text("name")
         let reason: String = change.member("reason")?.stringValue.map { ": \($0)" } ?? ""
