@@ -89,7 +89,7 @@ let services: [Target] = [
         "Services/CommandSupport",
         [
             "Basics", "Cryptography", "DNSWire", "Files", "HTTPClient", "JSON", "RegistryClient", "ServerRuntime",
-            "Settings", "TLS", "ArgumentParser", "Logging", "NIOCore", "NIOHTTP1", "UnixSignals",
+            "Settings", "TLS", "YAML", "ArgumentParser", "Logging", "NIOCore", "NIOHTTP1", "UnixSignals",
         ]),
     module(
         "Services/DNSServer",
@@ -158,7 +158,7 @@ let features: [Target] = [
         [
             "APISupport", "Basics", "CommandSupport", "Cryptography", "DNSServer", "FeatureAPI", "Files",
             "HTTPClient", "HTTPServer", "HealthChecks", "JSON", "Metrics", "RegistryStore", "ServerRuntime", "Settings",
-            "ArgumentParser", "Logging", "NIOHTTP1", "ServiceLifecycle",
+            "TLS", "ArgumentParser", "Logging", "NIOHTTP1", "ServiceLifecycle",
         ]),
     module(
         "Features/BackupAPI",
@@ -282,6 +282,14 @@ let features: [Target] = [
             "Basics", "DNSServer", "DNSWire", "Discovery", "FeatureAPI", "Files", "HTTPClient", "JSON", "Metrics",
             "RegistryStore", "ServerRuntime", "Settings", "TLS", "YAML", "Logging", "NIOCore", "NIOHTTP1",
             "ServiceLifecycle",
+        ]),
+    module(
+        "Features/NodeSetup",
+        [
+            "APISupport", "Basics", "CommandSupport", "Cryptography", "DNSClient", "DNSWire", "FeatureAPI", "Files",
+            "HTTPClient", "HTTPServer", "HealthChecks", "JSON", "Listening", "Metrics", "RegistryService",
+            "RegistryStore",
+            "ServerRuntime", "Settings", "TLS", "ArgumentParser", "Logging", "NIOCore", "NIOHTTP1",
         ]),
     module(
         "Features/Persistence",
@@ -628,7 +636,7 @@ enum CompilerSettings {
         "Support/Files", "Support/YAML", "Core/ServerRuntime", "Core/Settings",
         "Services/CommandSupport", "FeatureAPI", "Extensions/Catalog", "Extensions/Discovery", "Features/BackupAPI",
         "Features/ClientCommands", "Features/ConsulSource", "Features/Dashboard", "Features/DockerSource",
-        "Features/FileSource", "Features/SSDPSource",
+        "Features/FileSource", "Features/NodeSetup", "Features/SSDPSource",
     ]
 
     /// The development build of `make run` and `make test` is a debug build that optimizes the modules which answer DNS

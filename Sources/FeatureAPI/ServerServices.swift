@@ -42,6 +42,10 @@ package protocol Cluster: Sendable {
     /// The number that makes this node's revisions and zone serials unique. Final once the cluster feature has started.
     var revisionMarker: UInt8 { get }
 
+    /// Returns the gossip keys in base64, with the primary key first, except those of a passphrase. Nil at shutdown.
+    func gossipKeys() async -> [String]?
+    /// Records whether a node has been given the gossip keys without having joined yet, so that a rotation names it.
+    func expect(member: String, _ isExpected: Bool)
     /// Advertises the HTTP port once the listener is bound.
     func listening(_ http: [String])
     /// Returns the round-trip time to each member in microseconds, by node name.

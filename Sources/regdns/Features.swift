@@ -8,6 +8,7 @@ import EtcdAPI
 import FeatureAPI
 import HTTPAdmin
 import History
+import NodeSetup
 import Persistence
 
 #if AuthoritativeDNS
@@ -99,7 +100,7 @@ enum Features {
         #if Eureka
             list += [EurekaFeature.self]
         #endif
-        list += [BackupFeature.self, NativeAPIFeature.self]
+        list += [NodeSetupFeature.self, BackupFeature.self, NativeAPIFeature.self]
         #if Dashboard
             list += [DashboardFeature.self]
         #endif

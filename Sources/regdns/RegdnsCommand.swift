@@ -28,7 +28,8 @@ struct RegdnsCommand: AsyncParsableCommand {
 
     /// The order within a heading where it is not that of the list of features. Other subcommands follow these.
     private static let order: [String] = [
-        "status", "ready", "kv", "namespaces", "backup", "restore", "export", "import",
+        "serve", "check-config", "init", "invite", "join", "status", "ready", "kv", "namespaces", "backup", "restore",
+        "export", "import",
     ]
 
     /// The subcommands of optional features, which a build without the feature rejects by name instead of as unknown.
@@ -37,7 +38,8 @@ struct RegdnsCommand: AsyncParsableCommand {
     /// The subcommands of the executable, followed by those of the features.
     private static var groups: [CommandGroup] {
         var all: Subcommands = [
-            .server: [ServeCommand.self, CheckConfigCommand.self], .monitoring: [ReadyCommand.self],
+            .server: [ServeCommand.self, CheckConfigCommand.self, InitCommand.self, JoinCommand.self],
+            .monitoring: [ReadyCommand.self],
             .security: [KeygenCommand.self],
         ]
         for feature in Features.all { all.merge(feature.subcommands, uniquingKeysWith: +) }
@@ -96,7 +98,9 @@ enum Main {
                 return ExitStatus.done.rawValue
             }
             var command = try RegdnsCommand.parseAsRoot(arguments)
-            if command is ServeCommand || command is CheckConfigCommand {
+            if command is ServeCommand || command is CheckConfigCommand || command is InitCommand
+                || command is JoinCommand
+            {
                 try SettingOptions.rejectEmptyBoolean(in: arguments)
             }
             if let serve = command as? ServeCommand {
@@ -105,7 +109,7 @@ enum Main {
             } else if var asynchronous = command as? any AsyncParsableCommand {
                 try await asynchronous.run()
             } else if let configured = command as? any ServerSettingsCommand {
-                try configured.run(table: .server)
+                try await configured.run(table: .server)
             } else {
                 try command.run()
             }

@@ -22,7 +22,8 @@ PARALLEL_PAGES = 4
 
 
 def runnable_pages():
-    return [ROOT / "README.md", ROOT / "docs/start/getting-started.md", *sorted(ROOT.glob("docs/guides/*.md"))]
+    others = ["README.md", "docs/start/getting-started.md", "docs/reference/manual-cluster.md"]
+    return [*(ROOT / name for name in others), *sorted(ROOT.glob("docs/guides/*.md"))]
 
 
 def run_page(page, regdns):

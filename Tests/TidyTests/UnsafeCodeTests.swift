@@ -34,6 +34,8 @@ struct UnsafeCodeTests {
         "Entry.swift",
         "Epochs.swift",
         "FileCalls.swift",
+        "FileOwner.swift",
+        "FileTransaction.swift",
         "FixedNames.swift",
         "ForwardCache.swift",
         "ForwarderSyscalls.swift",

@@ -1,11 +1,26 @@
-/// The output of `check-config --template`: a configuration file in which every setting is documented and commented
-/// out.
+import YAML
+
+/// Writes configuration files in which every setting is documented.
 package enum SettingTemplate {
-    /// The template. Explanations start with `# `, and settings with `#` and no space.
+    /// The output of `check-config --template`, in which every setting is commented out. Explanations start with `# `,
+    /// and settings with `#` and no space.
     ///
     /// Uncommenting any setting changes nothing, because it either shows its default or has no value.
     package static func text(_ table: SettingTable) -> String {
         ([introduction] + table.sections.map(section)).joined(separator: "\n\n")
+    }
+
+    /// Returns only the settings that have a value in `texts`, which is keyed by their names.
+    package static func text(of texts: [String: String], _ table: SettingTable) -> String {
+        table.sections.flatMap { section -> [String] in
+            let entries: [String] = section.settings.compactMap { spec in
+                guard let text = texts[spec.name] else { return nil }
+                let items: [String] = text.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
+                let value: String = spec.isList && items.count > 1 ? YAMLText.list(items) : YAMLText.scalar(text)
+                return "\(comment(spec.help))\n\(spec.name): \(value)"
+            }
+            return entries.isEmpty ? [] : [heading(section)] + entries
+        }.joined(separator: "\n\n")
     }
 
     private static let introduction = comment(
@@ -17,9 +32,11 @@ package enum SettingTemplate {
         """)
 
     private static func section(_ section: any SettingSection.Type) -> String {
-        let rule = String(repeating: "-", count: max(3, columns - section.title.count - 7))
-        return (["# --- \(section.title) \(rule)"] + section.settings.filter { $0.missingTrait == nil }.map(entry))
-            .joined(separator: "\n\n")
+        ([heading(section)] + section.settings.filter { $0.missingTrait == nil }.map(entry)).joined(separator: "\n\n")
+    }
+
+    private static func heading(_ section: any SettingSection.Type) -> String {
+        "# --- \(section.title) " + String(repeating: "-", count: max(3, columns - section.title.count - 7))
     }
 
     private static func entry(_ spec: SettingSpec) -> String {
@@ -31,7 +48,7 @@ package enum SettingTemplate {
     }
 
     /// Wraps `text` into comment lines, breaking between words.
-    private static func comment(_ text: String) -> String {
+    package static func comment(_ text: String) -> String {
         var lines: [String] = []
         var line = "#"
         for word in text.split(separator: " ") {

@@ -91,7 +91,9 @@ package struct GossipControl: ClusterControl {
                 kind: kind, fingerprint: KeyChain.fingerprint(of: source), isPrimary: index == 0)
         }
         var result = ClusterKeys(keys: keys, epoch: chain.epoch, loss: service.keyManager.restartWarning(for: chain))
-        result.absentMembers = service.absentMembers.withLock { $0.names(now: service.clock.monotonicMilliseconds()) }
+        let now: Milliseconds = service.clock.monotonicMilliseconds()
+        result.absentMembers = Set(service.absentMembers.withLock { $0.names(now: now) })
+            .union(service.expectedMembers.withLock { $0.names(now: now) }).sorted()
         return result
     }
 

@@ -1,6 +1,7 @@
 package import FeatureAPI
 import Logging
 import Memberlist
+import RegistryStore
 package import Replication
 import Settings
 import Synchronization
@@ -106,6 +107,13 @@ extension KeyChain {
 }
 
 extension GossipService {
+    package func gossipKeys() async -> [String]? { try? await node.keys().plainKeys.map(\.base64) }
+
+    package func expect(member: String, _ isExpected: Bool) {
+        let (name, now) = (NodeName(member), clock.monotonicMilliseconds())
+        expectedMembers.withLock { isExpected ? $0.add(name, now: now) : $0.remove(name) }
+    }
+
     /// Performs one step of a manual key rotation: saves it to the key file and then activates it.
     package func change(_ change: KeyChain.Change) async throws(ClusterError) {
         var chain = try await node.perform { node throws(GossipNodeError) in try await node.keys() }

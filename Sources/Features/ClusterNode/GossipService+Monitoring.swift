@@ -18,7 +18,9 @@ extension GossipService {
             logEvent(event)
             if case .left(let member) = event, PeerTags(member).isRegdns { partition.withLock { $0.recordLeave() } }
             switch event {
-            case .joined(let member): absentMembers.withLock { $0.remove(member.name) }
+            case .joined(let member):
+                absentMembers.withLock { $0.remove(member.name) }
+                expectedMembers.withLock { $0.remove(member.name) }
             case .failed(let member), .left(let member):
                 absentMembers.withLock { $0.add(member.name, now: clock.monotonicMilliseconds()) }
             default: continue

@@ -68,6 +68,8 @@ package final class GossipService: Service {
     let localTags: LocalTags
     package let monitor: ClusterMonitor
     let absentMembers = Mutex(AbsentMembers())
+    /// The nodes that have received the gossip keys from this one, and have not joined yet.
+    let expectedMembers: Mutex<AbsentMembers> = Mutex(AbsentMembers())
     let partition = Mutex(PartitionMonitor())
     package let membership = MembershipState()
     /// The status of the other nodes, for health checks.

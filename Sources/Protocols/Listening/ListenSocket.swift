@@ -38,12 +38,13 @@ package enum ListenSocket {
     package static func exists(_ address: SocketAddress) -> Bool? {
         var anyPort: SocketAddress = address
         anyPort.port = 0
-        let type = Int32(SOCK_DGRAM.rawValue | SOCK_CLOEXEC.rawValue)
-        let descriptor: Int32 = socket(address.protocol.rawValue, type, 0)
-        guard descriptor >= 0 else { return nil }
-        defer { close(descriptor) }
-        guard let code = bindError(descriptor, anyPort) else { return true }
+        guard let code = tryBinding(SOCK_DGRAM, to: anyPort) else { return true }
         return code == EADDRNOTAVAIL ? false : nil
+    }
+
+    /// Whether another socket has the TCP or UDP port of an address.
+    package static func isInUse(_ address: SocketAddress) -> Bool {
+        [SOCK_STREAM, SOCK_DGRAM].contains { tryBinding($0, to: address) == EADDRINUSE }
     }
 
     /// Describes why SwiftNIO could not bind a socket.
@@ -61,6 +62,14 @@ package enum ListenSocket {
     package static let missingReason: String = "this machine has no such address"
 
     private static let freeBind: ChannelOptions.Types.SocketOption = .ipOption(.init(rawValue: IP_FREEBIND))
+
+    /// Binds a new socket and closes it again. Returns the errno of a failure, or nil.
+    private static func tryBinding(_ type: __socket_type, to address: SocketAddress) -> Int32? {
+        let descriptor: Int32 = socket(address.protocol.rawValue, Int32(type.rawValue | SOCK_CLOEXEC.rawValue), 0)
+        guard descriptor >= 0 else { return errno }
+        defer { close(descriptor) }
+        return bindError(descriptor, address)
+    }
 
     private static func bindError(_ descriptor: Int32, _ address: SocketAddress) -> Int32? {
         // SAFETY: the pointer is valid for `size` bytes inside the closure, and the kernel does not retain it.

@@ -17,5 +17,5 @@ package typealias Subcommands = [CommandHeading: [any ParsableCommand.Type]]
 
 /// A subcommand that reads the server's configuration, so it needs the settings of all features.
 package protocol ServerSettingsCommand: ParsableCommand {
-    func run(table: SettingTable) throws
+    func run(table: SettingTable) async throws
 }

@@ -26,6 +26,12 @@ package enum DurationText {
         return .nanoseconds(total)
     }
 
+    /// Returns the whole seconds of a duration, which may also be a number of days such as `30d`.
+    package static func seconds(orDays text: String) -> Int64? {
+        let days: UInt16? = text.hasSuffix("d") ? UInt16(text.dropLast()) : nil
+        return days.map { Int64($0) * 86_400 } ?? parse(text)?.components.seconds
+    }
+
     /// Returns the shortest Go representation of a duration.
     package static func format(_ duration: Duration) -> String {
         var left = nanoseconds(of: duration)

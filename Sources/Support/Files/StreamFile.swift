@@ -117,6 +117,13 @@ import Glibc
         }
     }
 
+    /// Sets the permissions and, unless `owner` is nil, the owner.
+    func set(mode: mode_t, owner: FileOwner?) throws(Failure) {
+        guard owner.map({ fchown(descriptor, $0.user, $0.group) == 0 }) ?? true, fchmod(descriptor, mode) == 0 else {
+            throw .fromErrno
+        }
+    }
+
     /// Syncs the file to disk and renames it to its final path.
     package func finish() throws(Failure) {
         guard let names else { return }

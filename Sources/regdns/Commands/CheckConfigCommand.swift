@@ -49,8 +49,7 @@ struct CheckConfigCommand: AsyncParsableCommand, CustomReflectable {
     func run() async throws {
         if output.template { return StandardStreams.print(SettingTemplate.text(.server)) }
         let (values, settings) = try await ServeSettings.load(options)
-        var fileWarnings: [String] = []
-        for feature in settings.features { fileWarnings += try feature.checkFiles(values, plan: settings.plan) }
+        let fileWarnings: [String] = try settings.checkFiles(values)
         let notes = try await settings.plan.secretFingerprints()
         let derived = [RuntimeSettings.memoryLimit.spec.name: settings.plan.runtime.memoryLimit.text]
         let rows = SettingTable.server.all.filter { $0.missingTrait == nil }.map { spec -> SettingReport.Row in

@@ -36,6 +36,13 @@ struct ServeSettings: Sendable {
     /// The name of this node.
     var node: String { plan.runtime.node }
 
+    /// Reads the files that the features would read at startup, and returns warnings about them.
+    func checkFiles(_ values: SettingValues) throws(UserError) -> [String] {
+        var warnings: [String] = []
+        for feature in features { warnings += try feature.checkFiles(values, plan: plan) }
+        return warnings
+    }
+
     /// Throws if a feature shares its domain, because one owner's names would hide the other's.
     private static func checkDomain(
         of type: any Feature.Type, _ values: SettingValues, among served: [OwnerName]

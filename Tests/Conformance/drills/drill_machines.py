@@ -76,7 +76,7 @@ def gossip_settings(node):
 
 
 def server_settings(node):
-    """The cluster settings of docs/guides/production-cluster.md."""
+    """The cluster settings of docs/reference/manual-cluster.md."""
     return gossip_settings(node) | {"join": ",".join(map(node.lab.address, MEMBERS)), "cluster-size": len(MEMBERS)}
 
 

@@ -8,7 +8,7 @@ import RegistryStore
 import ServerRuntime
 import Settings
 
-/// `regdns token`: issues a JSON Web Token for one namespace, without contacting a server.
+/// `regdns token`: issues a JSON Web Token for one namespace.
 struct TokenCommand: ServerSettingsCommand {
     static let configuration = CommandConfiguration(
         commandName: "token", abstract: "Issue a client token (JWT) for a namespace.",
@@ -16,7 +16,10 @@ struct TokenCommand: ServerSettingsCommand {
         discussion: CommandHelp.discussion(
             """
             The token is for servers that run with --auth jwt. The --jwt-* settings come from the same flags, \
-            environment variables and configuration file as for 'regdns serve'. The command does not contact a server.
+            environment variables and configuration file as for 'regdns serve', or else from client.yaml.
+
+            --client-config writes a client.yaml for the token's holder, with the servers, the CA and the new token. \
+            Only then does the command contact a server, to list the nodes, and only if --server does not name them.
 
             If the server verifies tokens with a public key (--jwt-key-file), pass the matching private key with \
             --signing-key.
@@ -29,6 +32,7 @@ struct TokenCommand: ServerSettingsCommand {
             examples: "regdns token --namespace team --expires 24h --jwt-secret-file jwt.secret",
             "regdns token --namespace team --config regdns.yaml --service 'web*'",
             "regdns token --namespace team --config regdns.yaml --out team.token",
+            "regdns token --namespace team --service db --client-config db.yaml",
             "regdns token --namespace team --expires 30d --signing-key jwt.key",
             "regdns token --site-peer --subject east --expires 365d --config regdns.yaml"))
 
@@ -64,6 +68,21 @@ struct TokenCommand: ServerSettingsCommand {
     var out: String?
 
     @Option(
+        help: ArgumentHelp("Write a client.yaml with the token, with mode 0600.", valueName: "FILE"),
+        completion: .file())
+    var clientConfig: String?
+
+    @Option(
+        name: .customLong("server"),
+        help: ArgumentHelp("Server URL for --client-config. Can be repeated (default: all nodes).", valueName: "URL"))
+    var servers: [String] = []
+
+    @Option(
+        help: ArgumentHelp("PEM CA bundle for --client-config (default: that of the CLI).", valueName: "FILE"),
+        completion: .file())
+    var cacert: String?
+
+    @Option(
         help: ArgumentHelp("The server's configuration file (environment: REGDNS_CONFIG).", valueName: "FILE"),
         completion: .file(extensions: ["yaml", "yml"]))
     var config: String?
@@ -97,7 +116,12 @@ struct TokenCommand: ServerSettingsCommand {
         throw ValidationError("Missing expected argument '--namespace <NAME>'")
     }
 
-    func run(table: SettingTable) throws {
+    func run(table: SettingTable) async throws {
+        if clientConfig == nil, !servers.isEmpty || cacert != nil {
+            throw UserError(
+                what: servers.isEmpty ? "--cacert" : "--server", why: "applies only to --client-config",
+                remedy: "remove the option")
+        }
         let values = try settings(table, environment: ProcessEnvironment.environment)
         let now: Int64 = RegistryClock.system.unixMilliseconds()
         let token = try issue(values, now: now / 1_000, millisecond: now % 1_000)
@@ -109,6 +133,11 @@ struct TokenCommand: ServerSettingsCommand {
         if sitePeer, expires == Self.defaultLifetime {
             StandardStreams.printError(
                 "regdns: warning: the other site loses access after \(expires); see --expires")
+        }
+        if let clientConfig {
+            let flags: [String] = servers.map { "--server=\($0)" } + (cacert.map { ["--cacert=\($0)"] } ?? [])
+            try await IssuedClientFile(path: clientConfig, client: ClientOptions.parse(flags)).write(token: token)
+            if out == nil { return }
         }
         try SecretOutput.write(token, to: out, replacing: out.map(Self.isReplaceable) ?? false)
     }
@@ -130,7 +159,24 @@ struct TokenCommand: ServerSettingsCommand {
         ]
         let path = config ?? environment[ClientVariables.config].flatMap { $0.isEmpty ? nil : $0 }
         let file = try path.map { path throws(UserError) in try SettingsFile(path: path, table: table) }
-        return try SettingValues(table, flags: flags.filter { !$0.value.isEmpty }, environment: environment, file: file)
+        var values = try SettingValues(
+            table, flags: flags.filter { !$0.value.isEmpty }, environment: environment, file: file)
+        let hasKeys = [AccessSettings.jwtSecretFile, AccessSettings.jwtKeyFile].contains { values.value($0) != nil }
+        guard !hasKeys, signingKey == nil, file == nil, let location = ClientFile.location(environment) else {
+            return values
+        }
+        let client: ClientFile = try ClientFile.read(location)
+        let defaults: [(Setting<String>, String?)] = [
+            (AccessSettings.jwtSecretFile, client.jwtSecretFile), (AccessSettings.jwtIssuer, client.jwtIssuer),
+            (
+                AccessSettings.jwtAudience,
+                client.jwtAudiences.isEmpty ? nil : client.jwtAudiences.joined(separator: ",")
+            ),
+        ]
+        for case (let setting, let text?) in defaults where values.value(setting) == nil {
+            values.replace(setting.spec.name, by: .init(text: text, origin: .byDefault))
+        }
+        return values
     }
 
     /// - Parameter now: seconds since 1970.
@@ -236,9 +282,7 @@ struct TokenCommand: ServerSettingsCommand {
     /// Nil if the token never expires.
     private func lifetimeSeconds() throws(UserError) -> Int64? {
         if expires == "never" { return nil }
-        let days = expires.hasSuffix("d") ? UInt16(expires.dropLast()) : nil
-        let seconds = days.map { Int64($0) * 86_400 } ?? DurationText.parse(expires)?.components.seconds
-        guard let seconds, seconds >= 1 else {
+        guard let seconds = DurationText.seconds(orDays: expires), seconds >= 1 else {
             throw UserError(
                 what: "--expires", why: "\(PlainText.quoted(expires)) is not a valid lifetime",
                 remedy: "use a duration of at least 1s, such as 15m, 24h or 30d, or 'never'")

@@ -7,15 +7,11 @@ import Settings
 
 extension LookupCommand {
     /// Whether the query goes to the HTTP port of the client's server, because no option selects a DNS server.
-    var usesHTTPPort: Bool { dns == nil && !tls && !https && selectsAPIServer }
+    var usesHTTPPort: Bool { dns == nil && !tls && !https && client.selectsServers }
 
     /// Whether the client's server can be taken for the one that gets the DNS query. The default one cannot if an
     /// option selects another DNS server.
-    var knowsAPIServer: Bool { dns == nil || selectsAPIServer }
-
-    private var selectsAPIServer: Bool {
-        !client.servers.isEmpty || ProcessEnvironment.environment[ClientVariables.server]?.isEmpty == false
-    }
+    var knowsAPIServer: Bool { dns == nil || client.selectsServers }
 
     /// Warns about each option that does not apply to the selected server.
     ///

@@ -144,8 +144,7 @@ struct LookupCommand: AsyncParsableCommand {
 
     private func send(_ question: Question) async throws(UserError) -> NameServer.Reply {
         if let server = try encryptedServer() {
-            let certificates = try CertificateFiles.ofClient(
-                authorities: client.cacert, certificate: client.cert, key: client.key)
+            let certificates = try client.certificates(isForOtherServer: dns != nil)
             return try await EncryptedLookup(server: server, certificates: certificates).send(question)
         }
         if usesHTTPPort {
@@ -154,7 +153,8 @@ struct LookupCommand: AsyncParsableCommand {
             } catch {
                 // Scripts set the variable for other commands, and may rely on the local DNS port.
                 guard client.servers.isEmpty else { throw error }
-                let remedy = "querying \(Self.localServer) instead of \(ClientVariables.server)"
+                let source: String = client.namesServers ? ClientVariables.server : "the servers in client.yaml"
+                let remedy = "querying \(Self.localServer) instead of \(source)"
                 StandardStreams.printError(error.with(remedy: remedy).description)
             }
         }

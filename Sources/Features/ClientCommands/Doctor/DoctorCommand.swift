@@ -35,12 +35,11 @@ struct DoctorCommand: AsyncParsableCommand {
     @OptionGroup(title: "Server") var client: ClientOptions
 
     func run() async throws {
-        let variable: String = ProcessEnvironment.environment[ClientVariables.server] ?? ""
         let collector = EvidenceCollector(
             name: try hostName(), isAbsolute: name?.hasSuffix(".") == true,
             dnsAddress: try dns.map { try DNSLookup(option: $0).address },
             api: try client.api(),
-            isServerSelected: !client.servers.isEmpty || !variable.isEmpty)
+            isServerSelected: client.selectsServers)
         let diagnosis = Diagnosis(evidence: await collector.collect())
         let findings: [Finding] = diagnosis.findings
         let failures: [Finding] = findings.filter { $0.status == .failed }

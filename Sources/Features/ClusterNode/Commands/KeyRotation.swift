@@ -74,13 +74,11 @@ struct KeyRotation: Sendable {
     }
 
     func run() async throws(UserError) -> Summary {
-        let nodes = try await nodes()
+        var nodes = try await nodes()
         var absent: Set<String> = []
         for node in nodes {
             do throws(UserError) {
-                let keys: JSONValue = try await node.api.clusterKeys()
-                try check(keys)
-                absent.formUnion(keys.elements("absent_members").compactMap(\.stringValue))
+                try check(await node.api.clusterKeys())
             } catch {
                 throw UserError(
                     error.status, what: name(node), why: "\(error.why), so no keys were changed",
@@ -90,10 +88,12 @@ struct KeyRotation: Sendable {
         var warnings: [String] = []
         for step in Step.allCases {
             warnings = []
+            if step != .install { nodes += await catchUpNewMembers(before: step, besides: nodes) }
             for (index, node) in nodes.enumerated() {
                 onProgress("\(step.rawValue) on \(node.name) (member \(index + 1) of \(nodes.count))")
                 do throws(UserError) {
                     let keys = try await perform(step, at: node)
+                    absent.formUnion(keys.strings("absent_members"))
                     if let text = keys.member("warning")?.stringValue { warnings.append("\(node.name): \(text)") }
                 } catch {
                     throw interruptionError(error, step, nodes, at: index)
@@ -172,6 +172,17 @@ struct KeyRotation: Sendable {
 
     // MARK: All members
 
+    /// Performs the earlier steps on the members that have joined meanwhile, and returns those members. A failure is
+    /// not reported here, because the other members refuse `step` while one lags.
+    private func catchUpNewMembers(before step: Step, besides known: [Node]) async -> [Node] {
+        let all: [Node] = (try? await nodes()) ?? []
+        let new: [Node] = all.filter { node in !known.contains { $0.name == node.name } }
+        for earlier in Step.allCases.prefix(while: { $0 != step }) {
+            for node in new { _ = try? await perform(earlier, at: node) }
+        }
+        return new
+    }
+
     /// Returns every member that has not left, with a client for its HTTP API.
     private func nodes() async throws(UserError) -> [Node] {
         let deadline = ContinuousClock.now + Self.advertiseTimeout
@@ -228,15 +239,10 @@ struct KeyRotation: Sendable {
                 .refused, what: "member \(name)", why: "is not a regdns node, so no keys were changed",
                 remedy: "install, use and remove the key on each node separately, through /api/v1/cluster/keys/")
         }
-        // The gossip tag "a" holds the member's HTTP port.
-        guard let text = member.member("address")?.stringValue, case .address(let gossip)? = try? Seed(text),
-            let port = member.member("metadata")?.member("a")?.stringValue.flatMap({ UInt16($0) }),
-            let address = GossipAddress(ip: gossip.ip, port: port)
-        else { return nil }
-        // Members advertise only their address, so assume that all of them use the same scheme.
-        let scheme = servers.http.server.origin.isSecure ? "https" : "http"
+        guard let url = servers.url(ofMember: member) else { return nil }
+        // This passes on the token of `client.yaml` too. A member has the gossip key, and so has full access anyway.
         var client: ServerClient = servers.http.current
-        (client.server, client.namespace) = (try ServerURL("\(scheme)://\(address)"), nil)
+        (client.server, client.namespace) = (url, nil)
         return api(client)
     }
 

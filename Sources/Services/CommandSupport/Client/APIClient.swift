@@ -40,6 +40,17 @@ package struct APIClient: Sendable {
         return members
     }
 
+    /// Returns the URL of a member's HTTP port, or nil if it advertises none.
+    ///
+    /// Members advertise only their address, so this assumes that all of them use the scheme of the current server.
+    package func url(ofMember member: JSONValue) -> ServerURL? {
+        // The gossip tag "a" holds the member's HTTP port.
+        guard member.text("role") == "regdns", let host = SocketEndpoint.parse(member.text("address"))?.host,
+            let port = member.member("metadata")?.member("a")?.stringValue.flatMap({ UInt16($0) })
+        else { return nil }
+        return try? ServerURL("\(HTTPOrigin(host: host, port: Int(port), isSecure: http.server.origin.isSecure))")
+    }
+
     /// All definitions, in the server's order.
     package func definitions() async throws(UserError) -> [(service: String, definition: JSONValue)] {
         try await call { client throws(RegdnsError) in

@@ -1,4 +1,5 @@
 import Basics
+import Files
 package import RegistryClient
 import ServerRuntime
 package import Settings
@@ -11,8 +12,27 @@ extension UserError {
         let remedy =
             error.needsServerUpgrade
             ? "upgrade the server, or select an upgraded node with --server"
-            : error.tlsCause.map(Self.remedy(for:)) ?? Self.remedy(for: error)
+            : Self.clientFileRemedy(for: error) ?? error.tlsCause.map(Self.remedy(for:)) ?? Self.remedy(for: error)
         self.init(hasResponse ? .refused : .unreachable, what: error.subject, why: error.why, remedy: remedy)
+    }
+
+    /// Explains why `client.yaml` did not help, if that is the likely cause.
+    private static func clientFileRemedy(for error: RegdnsError) -> String? {
+        let environment: [String: String] = ProcessEnvironment.environment
+        guard error.status == 401 || [.peerRequiresTLS, .untrustedCertificate].contains(error.tlsCause) else {
+            return nil
+        }
+        guard let file = try? ClientFile.find() else {
+            guard environment[ClientVariables.clientConfig] == nil, FileStatus(ClientFile.systemPath) != nil else {
+                return nil
+            }
+            return
+                "run the command with sudo, because only root can read \(ClientFile.systemPath), or pass your own credentials"
+        }
+        guard error.status == 401, file.token != nil, !file.servers.contains(where: { error.servers.contains("\($0)") })
+        else { return nil }
+        return
+            "pass a valid token with --token or --token-file; the one in \(file.path) is only for the servers listed there"
     }
 
     private static func remedy(for cause: TLSFailureCause) -> String {

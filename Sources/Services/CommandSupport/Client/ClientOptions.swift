@@ -2,7 +2,7 @@ package import ArgumentParser
 import Basics
 import FoundationEssentials
 import HTTPClient
-package import RegistryClient
+import RegistryClient
 import ServerRuntime
 package import Settings
 
@@ -11,8 +11,8 @@ package struct ClientOptions: ParsableArguments {
     @Option(
         name: .customLong("server"),
         help: ArgumentHelp(
-            "Server URL (default: \(ServerURL.defaultText); environment: \(ClientVariables.server)). Repeat the "
-                + "option or separate URLs with commas to fail over between servers.",
+            "Server URL (default: those in client.yaml, or \(ServerURL.defaultText); environment: "
+                + "\(ClientVariables.server)). Repeat the option or separate URLs with commas to fail over between servers.",
             valueName: "URL"))
     package var servers: [String] = []
 
@@ -59,8 +59,19 @@ package struct ClientOptions: ParsableArguments {
 
     /// Whether requests may act for another namespace than the default one.
     package var selectsTenant: Bool {
-        namespace != nil || token != nil || tokenFile != nil
-            || ProcessEnvironment.environment[ClientVariables.token]?.isEmpty == false
+        namespace != nil || namesToken || (try? fileWithToken(for: serverURLs())) != nil
+    }
+
+    /// Whether a flag or a variable names the servers.
+    package var namesServers: Bool { !servers.isEmpty || Self.variable(ClientVariables.server) != nil }
+
+    /// Whether the servers are other than the default one. An invalid `client.yaml` counts, so that it is reported.
+    package var selectsServers: Bool {
+        do {
+            return try namesServers || ClientFile.find()?.servers.isEmpty == false
+        } catch {
+            return true
+        }
     }
 
     /// The flags, quoted for a shell, that a suggested command needs to reach the same registry. `--token` is omitted.
@@ -70,17 +81,13 @@ package struct ClientOptions: ParsableArguments {
                 ("--token-file", tokenFile), ("--namespace", namespace), ("--cacert", cacert), ("--cert", cert),
                 ("--key", key),
             ]
-        return flags.flatMap { name, value -> [String] in
-            guard let value else { return [] }
-            let isPlain: Bool = value.utf8.allSatisfy { PercentText.isUnreserved($0) || "/:,".utf8.contains($0) }
-            return [name, isPlain ? value : "'" + value.replacing("'", with: #"'\''"#) + "'"]
-        }
+        return flags.flatMap { name, value in value.map { [name, ShellWord.quoted($0)] } ?? [] }
     }
 
-    /// The servers selected by the flags or the environment.
+    /// The servers selected by the flags, the environment or `client.yaml`.
     package func serverURLs() throws(UserError) -> [ServerURL] {
-        let environment = ProcessEnvironment.environment
-        let variable = environment[ClientVariables.server].flatMap { $0.isEmpty ? nil : $0 }
+        if !namesServers, let listed = try ClientFile.find()?.servers, !listed.isEmpty { return listed }
+        let variable: String? = Self.variable(ClientVariables.server)
         let named = servers.isEmpty ? variable ?? ServerURL.defaultText : servers.joined(separator: ",")
         var urls: [ServerURL] = []
         for text in named.split(separator: ",", omittingEmptySubsequences: false) {
@@ -89,13 +96,19 @@ package struct ClientOptions: ParsableArguments {
         return urls
     }
 
-    /// Returns a client for the servers selected by the flags or the environment.
+    /// Returns a client for the servers of `serverURLs`.
     package func api() throws(UserError) -> APIClient {
         let urls = try serverURLs()
         if let namespace, !ServerLink.isNamespace(namespace) {
             throw UserError(
                 what: "--namespace", why: "\(PlainText.quoted(namespace)) is not a valid namespace name",
                 remedy: "use a non-empty name without control characters or surrounding spaces")
+        }
+        if let file = try fileWithToken(for: urls) {
+            return try APIClient(
+                servers: urls, token: file.token, for: file.servers, certificates: try certificates(),
+                renewToken: Self.renewer { () throws(UserError) in try Self.token(replacing: file) }
+            ).selecting(namespace: namespace)
         }
         let token = try bearerToken()
         // With `--auth trusted` the token is the namespace name, as in Amalgam8. The default namespace needs no token.
@@ -106,9 +119,25 @@ package struct ClientOptions: ParsableArguments {
                 remedy: "add the operator token with --token-file")
         }
         let api = try APIClient(
-            servers: urls, token: bearer, certificates: try .ofClient(authorities: cacert, certificate: cert, key: key),
-            renewToken: tokenRenewer)
+            servers: urls, token: bearer, certificates: try certificates(), renewToken: tokenRenewer)
         return token == nil ? api : api.selecting(namespace: namespace)
+    }
+
+    /// The TLS files named by the flags or the environment, and otherwise the CA in `client.yaml`.
+    ///
+    /// - Parameter isForOtherServer: Whether the connection is not to one of `serverURLs`.
+    package func certificates(isForOtherServer: Bool = false) throws(UserError) -> CertificateFiles {
+        let named: CertificateFiles = try .ofClient(authorities: cacert, certificate: cert, key: key)
+        guard named.authorities == nil, let file = try ClientFile.find(), let pem = file.authorities else {
+            return named
+        }
+        var files = try CertificateFiles(
+            authorities: .init(location: "ca in", path: file.path, content: Array(pem.utf8)),
+            certificate: named.certificate, key: named.key, flags: ("--cert", "--key"))
+        // A server that the file does not list may be a newer node of its cluster, or may be unrelated.
+        let urls: [ServerURL] = try serverURLs()
+        files.addsSystemAuthorities = isForOtherServer || !urls.contains(where: file.servers.contains)
+        return files
     }
 
     /// The API for a command whose result is the same in every namespace.
@@ -118,16 +147,36 @@ package struct ClientOptions: ParsableArguments {
         guard namespace != nil else { return try api() }
         let error = UserError(
             what: "--namespace", why: "'regdns \(command)' is not limited to a namespace", remedy: "remove the option")
-        guard try bearerToken() == nil else { throw error }
+        guard try bearerToken() == nil, try fileWithToken(for: serverURLs()) == nil else { throw error }
         StandardStreams.printError(error.description)
         return try api()
     }
 
+    private static func variable(_ name: String) -> String? {
+        ProcessEnvironment.environment[name].flatMap { $0.isEmpty ? nil : $0 }
+    }
+
+    private var namesToken: Bool { token != nil || tokenFile != nil || Self.variable(ClientVariables.token) != nil }
+
+    /// Returns `client.yaml` if its token is the one to use for one of `urls`.
+    private func fileWithToken(for urls: [ServerURL]) throws(UserError) -> ClientFile? {
+        guard !namesToken, let file = try ClientFile.find(), file.token != nil else { return nil }
+        return urls.contains(where: file.servers.contains) ? file : nil
+    }
+
+    /// Reads the file again. A token for another cluster is not taken, because the client keeps its servers.
+    private static func token(replacing old: ClientFile) throws(UserError) -> String {
+        let new: ClientFile = try ClientFile.read(old.path)
+        guard let token = new.token, new.servers.contains(where: old.servers.contains) else {
+            throw UserError(
+                what: old.path, why: "no longer has a token for these servers", remedy: "restart the command")
+        }
+        return token
+    }
+
     /// The token from `--token`, `--token-file` or the environment.
     private func bearerToken() throws(UserError) -> String? {
-        guard let tokenFile else {
-            return token ?? ProcessEnvironment.environment[ClientVariables.token].flatMap { $0.isEmpty ? nil : $0 }
-        }
+        guard let tokenFile else { return token ?? Self.variable(ClientVariables.token) }
         guard token == nil else {
             throw UserError(
                 what: "--token-file", why: "cannot be combined with --token", remedy: "use only one of them")
@@ -141,9 +190,13 @@ package struct ClientOptions: ParsableArguments {
         let target: String = URL(filePath: tokenFile).resolvingSymlinksInPath().path
         let type = (try? FileManager.default.attributesOfItem(atPath: target))?[.type] as? FileAttributeType
         guard type == .typeRegular else { return nil }
-        return {
+        return Self.renewer { () throws(UserError) in try Self.token(inFile: tokenFile) }
+    }
+
+    private static func renewer(_ read: @escaping @Sendable () throws(UserError) -> String) -> BearerToken.Renewer {
+        {
             do throws(UserError) {
-                return try Self.token(inFile: tokenFile)
+                return try read()
             } catch {
                 throw RenewalFailure(description: error.summary)
             }
@@ -182,43 +235,5 @@ extension CertificateFiles {
         return try CertificateFiles(
             authorities: file("--cacert", authorities, ClientVariables.authorities), certificate: certificate,
             key: file("--key", key, ClientVariables.key) ?? both, flags: ("--cert", "--key"))
-    }
-}
-
-extension APIClient {
-    /// Creates a client that fails over between `servers`.
-    ///
-    /// - Parameters:
-    ///   - token: The bearer token, or nil to send none.
-    ///   - certificates: The TLS files used for `https` servers.
-    ///   - renewToken: See `RegdnsClient.Settings.renewToken`.
-    package init(
-        servers: [ServerURL], token: String?, certificates: CertificateFiles, renewToken: BearerToken.Renewer? = nil
-    ) throws(UserError) {
-        if let token, !ServerLink.isToken(token) {
-            throw UserError(what: "--token", why: "is not a valid token", remedy: "use a single line of ASCII text")
-        }
-        // Load the certificates only if needed, because the system's CA bundle is large.
-        let tls = servers.contains { $0.origin.isSecure } ? try certificates.clientTLS() : nil
-        let bearer = BearerToken(token, renewedBy: renewToken)
-        let clients = servers.map { ServerClient(server: $0, sharing: bearer, tls: tls) }
-        guard let first = clients.first else {
-            throw UserError(
-                what: "--server", why: "no server is given", remedy: "use a URL such as \(ServerURL.defaultText)")
-        }
-        self.init(http: ServerPool(first, others: Array(clients.dropFirst())))
-    }
-
-    /// A client for the same servers whose requests select `namespace`. Nil selects the token's own namespace.
-    package func selecting(namespace: String?) -> APIClient { changingClients { $0.namespace = namespace } }
-
-    func changingClients(_ change: (inout ServerClient) -> Void) -> APIClient {
-        let current = http.current
-        let clients = ([current] + http.clients.filter { $0.server != current.server }).map { client in
-            var client = client
-            change(&client)
-            return client
-        }
-        return APIClient(http: ServerPool(clients[0], others: Array(clients.dropFirst())))
     }
 }

@@ -10,12 +10,14 @@ package struct ServerURL: Hashable, Sendable, CustomStringConvertible {
     static let defaultText = ServerAddress.defaultURL
 
     /// Parses `http://HOST[:PORT][/PATH]` or its `https` equivalent. The default scheme is `http`.
-    package init(_ text: String) throws(UserError) {
+    ///
+    /// - Parameter location: Where the text came from, for the error.
+    package init(_ text: String, location: String = "--server") throws(UserError) {
         do throws(RegdnsError) {
             address = try ServerAddress(text)
         } catch {
             throw UserError(
-                what: "--server", why: "\(PlainText.quoted(text)) \(error.why)",
+                what: location, why: "\(PlainText.quoted(text)) \(error.why)",
                 remedy: "use a URL such as \(Self.defaultText)")
         }
     }

@@ -14,7 +14,9 @@ package enum SecretOutput {
     /// Prints the secret, or writes it to the file of `--out`. The file has mode 0600 from the start.
     ///
     /// - Parameter replacing: whether an existing file is replaced atomically. Otherwise it is an error.
-    package static func write(_ secret: String, to path: String?, replacing: Bool = true) throws(UserError) {
+    package static func write(_ secret: String, to path: String?, replacing: Bool = true, flag: String = "--out")
+        throws(UserError)
+    {
         guard let path, path != "-" else { return StandardStreams.print(secret) }
         var file: StreamFile?
         do throws(StreamFile.Failure) {
@@ -28,7 +30,7 @@ package enum SecretOutput {
         } catch {
             file?.discard()
             throw UserError(
-                what: "--out \(path)", why: "cannot be written (\(error.why.lowercased()))",
+                what: "\(flag) \(path)", why: "cannot be written (\(error.why.lowercased()))",
                 remedy: "choose a \(replacing ? "" : "new ")file in a directory that you can write to")
         }
     }
