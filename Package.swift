@@ -487,6 +487,13 @@ let testTargets: [Target] = [
     tests("JSONTests", ["JSON", "RegdnsTestKit"]),
     tests("MemberlistTests", ["Basics", "DNSWire", "Memberlist", "RegdnsTestKit", "Simulation"]),
     tests(
+        "NodeSetupTests",
+        [
+            "APISupport", "Files", "HTTPClient", "HTTPServer", "NodeSetup", "RegdnsTestKit", "RegistryStore",
+            "Settings",
+            "TLS", "YAML", "Logging",
+        ]),
+    tests(
         "PersistenceTests", ["DNSWire", "Files", "Persistence", "RegdnsTestKit", "RegistryStore", "SQLite", "Logging"]),
     tests(
         "PublishingTests",
@@ -505,7 +512,8 @@ let testTargets: [Target] = [
             "ConsulAPI", "ConsulSource", "Cryptography", "DNSClient", "DNSForwarder", "DNSServer", "DNSWire",
             "DNSZones", "Dashboard", "Discovery", "DockerSource", "EtcdAPI", "EtcdStore", "EurekaAPI", "FeatureAPI",
             "Files", "GRPC", "HTTPAdmin", "HTTPClient", "HTTPServer", "HealthChecks", "History", "JSON", "Memberlist",
-            "Metrics", "RESP", "RedisStore", "RegdnsTestKit", "RegistryClient", "RegistryService", "RegistryStore",
+            "Metrics", "NodeSetup", "RESP", "RedisStore", "RegdnsTestKit", "RegistryClient", "RegistryService",
+            "RegistryStore",
             "Replication", "Sites",
             "SSDPSource", "ServerRuntime", "Settings", "Telemetry", "regdns", "ArgumentParser", "Logging", "NIOCore",
             "NIOHTTP1", "NIOPosix", "ServiceLifecycle",
@@ -572,8 +580,8 @@ if Context.environment["REGDNS_BENCHMARKS"] != nil { package.targets += benchmar
 let fuzzing = testSupport(
     "Fuzzing",
     [
-        "AccessControl", "BackupAPI", "Basics", "Catalog", "ConsulAPI", "Cryptography", "DNSHosts", "DNSServer",
-        "DNSUpdate",
+        "AccessControl", "BackupAPI", "Basics", "Catalog", "CommandSupport", "ConsulAPI", "Cryptography", "DNSHosts",
+        "DNSServer", "DNSUpdate", "NodeSetup",
         "DNSWire", "DNSZones", "Discovery", "DockerSource", "EurekaAPI", "FileSource", "Files", "GRPC", "HTTPServer",
         "HealthChecks", "History", "JSON", "Kubernetes", "Memberlist", "Persistence", "RE2", "RESP", "RegistryStore",
         "Replication", "SQLite", "SSDPSource", "Sites", "TSIG", "XML", "YAML", "Logging", "NIOCore", "NIOEmbedded",

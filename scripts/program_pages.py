@@ -44,7 +44,7 @@ METRIC_SECTIONS = {
     "eureka": "eureka",
     "consul": "consul",
     "data": "data",
-    "gossip": "gossip",
+    "gossip": "gossip invitations",
     "replication": "replication",
     "etcd store": "etcd_wide",
 }

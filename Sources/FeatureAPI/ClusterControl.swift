@@ -135,7 +135,7 @@ package struct ClusterKeys: Hashable, Sendable {
     package var epoch: UInt32
     /// A warning about key changes that a restart would lose, with the remedy. Nil if there are none.
     package var loss: String?
-    /// The members that failed or left recently, or were admitted and have not started, and so miss a change of the keys.
+    /// The members that miss a change of the keys, because they failed or left recently, or have not started yet.
     package var absentMembers: [String] = []
 
     package init(keys: [Key], epoch: UInt32, loss: String? = nil) {

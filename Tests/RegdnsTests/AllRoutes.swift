@@ -13,9 +13,11 @@ import History
 import JSON
 import Logging
 import RegistryStore
+import Settings
 
 @testable import AccessControl
 @testable import BackupAPI
+@testable import NodeSetup
 @testable import SSDPSource
 @testable import Sites
 @testable import regdns
@@ -74,6 +76,11 @@ enum AllRoutes {
             registry: registry, writer: writer, list: RevocationList(clock: clock), tokens: nil, cluster: nil,
             clock: clock, logger: logger
         ).addRoutes(to: &table)
+        let values = try SettingValues(.server, flags: [:], environment: [:])
+        let node = InvitingNode(values, plan: try ServerPlan(values, hostName: "n"), cluster: nil)
+        let invitations = InvitationStore(directory: nil, clock: clock, logger: logger)
+        InvitationAPI(node: node, store: invitations, clock: clock, logger: logger).addRoutes(to: &table)
+        AdmissionAPI(node: node, store: invitations, clock: clock, logger: logger).addRoutes(to: &table)
         DashboardAPI(
             registry: registry, api: InternalDispatcher(table), statusEditors: [],
             dialect: DashboardDialect(requiresTokens: true), history: history
@@ -90,6 +97,7 @@ enum AllRoutes {
         "OpenAPIHandler.swift", "EtcdTenants+HTTP.swift", "EurekaAPI.swift", "LookupAPI.swift", "OperationsAPI.swift",
         "SSDPAPI.swift", "BackupAPI.swift", "HealthAPI.swift", "PoliciesAPI.swift",
         "RecordsAPI.swift", "InstanceLists.swift", "PrometheusAPI.swift", "RevocationAPI.swift", "ServicesAPI.swift",
-        "ChangeHistory+Routes.swift", "UndoAPI.swift", "ExportAPI.swift", "ApplyAPI.swift",
+        "ChangeHistory+Routes.swift", "UndoAPI.swift", "ExportAPI.swift", "ApplyAPI.swift", "InvitationAPI.swift",
+        "AdmissionAPI.swift",
     ]
 }

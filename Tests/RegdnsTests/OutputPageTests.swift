@@ -149,7 +149,22 @@ struct OutputPageTests {
         let secured = try await RunningServer(["--auth", "jwt", "--jwt-secret-file", own])
         let revoked = try await secured.run("revoke", "--subject", "ci", "--output", "json").output
         check(try JSONValue.parse(Array(revoked.utf8)), "", try #require(page["revoke"]), "revoke")
-        #expect(seen.union(["check-config", "watch", "export", "doctor", "revoke"]) == Set(page.keys))
+        #expect(
+            seen.union(["check-config", "watch", "export", "doctor", "revoke", "init", "invite"]) == Set(page.keys))
+    }
+
+    @Test("init and invite print the documented fields")
+    func setup() async throws {
+        let (page, folder) = (try Self.page(), try TemporaryFolder())
+        let created = try await RegdnsProcess.run([
+            "init", "--dir", folder.path, "--address", "127.0.0.1", "--output", "json",
+        ])
+        check(try JSONValue.parse(Array(created.output.utf8)), "", try #require(page["init"]), "init")
+        let server = try await RunningServer(["--config", folder.path + "/regdns.yaml", "--gossip", "127.0.0.1:0"])
+        let invitation = try await server.run(
+            "invite", "--cacert", folder.path + "/ca.pem", "--token-file", folder.path + "/operator.token", "--output",
+            "json")
+        check(try JSONValue.parse(Array(invitation.output.utf8)), "", try #require(page["invite"]), "invite")
     }
 
     /// The command itself would query the machine's name servers, so only the `resolver` suite runs it.

@@ -53,7 +53,7 @@ struct SettingValuesTests {
             namespace-capacity namespace-rate auth jwt-secret-file jwt-key-file jwt-audience jwt-issuer
             operator-token-file users-file rate-limit-slip rate-limit-exempt amplification-limit cookie-secret nsid
             locality locality-network trusted-resolvers
-            tls-cert tls-key tls-client-ca require-https cors allowed-hosts
+            tls-cert tls-key tls-ca tls-ca-key tls-name tls-client-ca require-https cors allowed-hosts
             catalog-docker catalog-docker-ca catalog-docker-cert catalog-docker-key
             catalog-docker-ip catalog-docker-internal catalog-docker-explicit
             catalog-docker-use-ip-from-label catalog-docker-tags catalog-docker-ttl catalog-docker-ttl-refresh

@@ -99,16 +99,16 @@ struct TokenCommandTests {
     }
 
     @Test("--out does not overwrite a file that holds something other than a token")
-    func protectsOtherFiles() throws {
+    func protectsOtherFiles() async throws {
         let command = try TokenCommand.parse(["--namespace", "a", "--jwt-secret-file", secretFile, "--out", secretFile])
-        #expect(throws: UserError.self) { try command.run(table: .server) }
+        await #expect(throws: UserError.self) { try await command.run(table: .server) }
         #expect(try String(contentsOfFile: secretFile, encoding: .utf8).hasPrefix("a secret"))
     }
 
     @Test("A server accepts the token from a private file, and the operator token sees that namespace")
     func endToEnd() async throws {
         let path = try folder.write("team.token", try issue(["--namespace", "old", "--jwt-secret-file", secretFile]))
-        try TokenCommand.parse(["--namespace", "team", "--jwt-secret-file", secretFile, "--out", path]).run(
+        try await TokenCommand.parse(["--namespace", "team", "--jwt-secret-file", secretFile, "--out", path]).run(
             table: .server)
         #expect(try FileManager.default.attributesOfItem(atPath: path)[.posixPermissions] as? Int == 0o600)
         let token = try String(contentsOfFile: path, encoding: .utf8).trimmingCharacters(in: .newlines)

@@ -28,6 +28,7 @@ tags:
   - {name: operations, description: 'Liveness, readiness, status and metrics'}
   - {name: sources, description: 'Sources that regdns discovers services from'}
   - {name: cluster, description: 'Cluster membership, gossip keys and replication state. Without --gossip, these routes return 409'}
+  - {name: invitations, description: 'Invitations, with which a new node gets the secrets and settings of the cluster'}
 security:
   - {}
   - token: []
@@ -1288,6 +1289,118 @@ paths:
       responses:
         <<: *told
         '404': {$ref: '#/components/responses/NotFound'}
+  /api/v1/cluster/invitations:
+    get:
+      operationId: Invitations
+      tags: [invitations]
+      summary: List the open invitations of all nodes
+      security: *for-operators
+      responses:
+        <<: *operators
+        '200':
+          description: The invitations, without their tokens
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [invitations, unreachable_nodes]
+                properties:
+                  invitations: {type: array, items: {$ref: '#/components/schemas/Invitation'}}
+                  unreachable_nodes: {type: array, items: {type: string}, description: 'The nodes that could not be asked'}
+    post:
+      operationId: Invite
+      tags: [invitations]
+      summary: Create an invitation
+      security: *for-operators
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                uses: {type: integer, minimum: 1, maximum: 10000, default: 1, description: 'How many machines may join'}
+                lifetime_seconds: {type: integer, minimum: 1, maximum: 31536000, default: 3600}
+                address: {type: string, description: 'The HOST:PORT at which a joining node reaches this one'}
+      responses:
+        <<: *operators
+        '201':
+          description: The invitation, with its token
+          content: {application/json: {schema: {$ref: '#/components/schemas/Invitation'}}}
+        '409': {$ref: '#/components/responses/NotInviting'}
+  /api/v1/cluster/invitations/{id}:
+    delete:
+      operationId: CancelInvitation
+      tags: [invitations]
+      summary: Cancel an invitation of any node
+      security: *for-operators
+      parameters:
+        - &invitation {name: id, in: path, required: true, description: 'Invitation ID', schema: {type: string, pattern: '^[0-9a-f]{8}$'}}
+      responses:
+        <<: *operators
+        '200':
+          description: The invitation's ID and its node
+          content:
+            application/json:
+              schema: {type: object, required: [id, node], properties: {id: {type: string}, node: {type: string}}}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/IssuerUnreachable'}
+  /api/v1/cluster/invitations/{id}/admitted/{node}:
+    delete:
+      operationId: ReleaseInvitation
+      tags: [invitations]
+      summary: Return the use of a node that could not be set up
+      description: Send this request to the node that issued the invitation.
+      security: *for-operators
+      parameters:
+        - *invitation
+        - {name: node, in: path, required: true, description: 'The name of the admitted node', schema: {type: string, minLength: 1}}
+      responses:
+        <<: *operators
+        '200':
+          description: Success
+          content: {application/json: {schema: {type: object, additionalProperties: false}}}
+        '404': {$ref: '#/components/responses/NotFound'}
+  /api/v1/cluster/ca:
+    get:
+      operationId: ClusterCA
+      tags: [invitations]
+      summary: Get the certificates in --tls-ca
+      security: []
+      responses:
+        <<: *any
+        '200':
+          description: The CA bundle
+          content: {application/json: {schema: {type: object, required: [pem], properties: {pem: {type: string}}}}}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/NotInviting'}
+  /api/v1/cluster/admissions:
+    post:
+      operationId: Admit
+      tags: [invitations]
+      summary: Redeem an invitation
+      description: This is the request of regdns join. A secret that is not valid gets 403.
+      security: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [secret, node, address]
+              properties:
+                secret: {type: string, description: 'The secret of the invitation, in hexadecimal'}
+                node: {type: string, minLength: 1, maxLength: 128, description: 'The name of the new node'}
+                address: {type: string, description: 'Its IP address'}
+                may_rename: {type: boolean, description: 'Whether the address may be appended to a name that is taken'}
+      responses:
+        <<: *any
+        '200':
+          description: The new node's name, the shared settings with their files, the gossip keys and the peers
+          content: {application/json: {schema: {type: object, required: [node, settings, files, gossip_keys, peers]}}}
+        '409': {$ref: '#/components/responses/NotInviting'}
+        '429': {$ref: '#/components/responses/TooManyAttempts'}
   /api/v1/cluster/keys:
     get:
       operationId: ClusterKeys
@@ -1434,6 +1547,9 @@ components:
     NoRoomInHistory: {<<: *error, description: 'The history could not hold such an entry'}
     NotUndone: {<<: *error, description: 'Something has changed since, or the entry cannot be undone'}
     NoCluster: {<<: *error, description: 'The node is not in a cluster, or the cluster rejected the request'}
+    NotInviting: {<<: *error, description: 'The node lacks a setting or file that invitations need or has too many invitations, or the node name is taken'}
+    IssuerUnreachable: {<<: *error, description: 'No reachable node has the invitation, and some node is unreachable'}
+    TooManyAttempts: {<<: *error, description: 'The client has presented too many invalid invitations'}
     Gone: {<<: *error, description: 'The instance has expired, was deregistered, or never existed'}
     TooMany:
       <<: *error
@@ -2059,6 +2175,22 @@ components:
         entries: {type: integer}
         complaints: {type: array, items: {type: string}}
         counts: {type: object, additionalProperties: {type: integer}}
+    Invitation:
+      type: object
+      additionalProperties: false
+      required: [id, node, expires, uses_left, admitted]
+      properties:
+        id: {type: string, description: 'Names the invitation in lists and in the log. It is not secret'}
+        node: {type: string, description: 'The node that issued it'}
+        expires: {type: string, format: date-time}
+        uses_left: {type: integer}
+        admitted:
+          type: array
+          description: The latest 100 nodes that have used it
+          items: {type: object, required: [node, address], properties: {node: {type: string}, address: {type: string}}}
+        token: {type: string, description: 'The argument of regdns join. Only in the response that creates the invitation'}
+        address: {type: string, description: 'The HOST:PORT in the token. Only in that response'}
+        warnings: {type: array, items: {type: string}, description: 'Only in that response'}
     Revocation:
       type: object
       description: A revoked token or, without token_sha256, the tokens of a subject

@@ -15,8 +15,8 @@ struct ReadyCommand: AsyncParsableCommand {
         discussion: CommandHelp.discussion(
             """
             Exits with status 0 if the node is ready, 1 if it is not, and 3 if it is unreachable. In a container \
-            whose first process is the server, --server is not needed. Of the servers in client.yaml, only the first is \
-            checked.
+            whose first process is the server, --server is not needed. Of the servers in client.yaml, only the first \
+            is checked.
             """,
             examples: "regdns ready --wait 30s", "regdns ready --server https://10.0.0.2:8080 --cacert ca.pem"))
 
@@ -33,11 +33,8 @@ struct ReadyCommand: AsyncParsableCommand {
                 what: "--wait", why: "\(PlainText.quoted(wait ?? "")) is not a valid duration",
                 remedy: "use a value such as 30s")
         }
-        var client = client
-        if client.selectsServers {
-            // On a node, `client.yaml` lists that node first. Its peers say nothing about whether it is ready.
-            if !client.namesServers { client.servers = try client.serverURLs().prefix(1).map(\.description) }
-        } else {
+        var client: ClientOptions = try client.withoutListedPeers()
+        if !client.namesServers {
             switch try ContainerServer.find() {
             case .at(let url): client.servers = [url]
             case ContainerServer.none?: return StandardStreams.print("no server runs in this container")

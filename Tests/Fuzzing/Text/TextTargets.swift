@@ -18,9 +18,15 @@ let textTargets: [any FuzzTarget] = [
         name: "catalog-kubernetes", parsers: [.catalogFiles, .kubernetes],
         parts: [CatalogFilePart(), KubernetesListPart()]),
     TargetGroup(name: "site-stream", parsers: [.siteStreams], parts: [SiteStreamPart()]),
+    TargetGroup(
+        name: "node-setup", parsers: [.nodeSetup], parts: [InvitationPart(), AdmissionPart(), ClientFilePart()]),
 ]
 
 extension Parser {
+    fileprivate static let nodeSetup = Parser(
+        "node-setup",
+        paths: files(in: "Features/NodeSetup/Invitations", "InvitationToken") + files(in: "Support/YAML", "YAMLText"))
+
     fileprivate static let siteStreams = Parser("site-streams", paths: files(in: "Features/Sites", "ExportMessage"))
     fileprivate static let http1 = Parser(
         "HTTP/1",

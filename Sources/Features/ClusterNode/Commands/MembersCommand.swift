@@ -31,7 +31,7 @@ struct MembersCommand: AsyncParsableCommand {
     @OptionGroup(title: "Server") var client: ClientOptions
 
     func run() async throws {
-        let api = try client.nodeAPI(command: "members")
+        let api = try (declareComplete ? client.withoutListedPeers() : client).nodeAPI(command: "members")
         if declareComplete {
             // Failing over could declare a node that the operator did not mean.
             guard api.http.clients.count == 1 else {

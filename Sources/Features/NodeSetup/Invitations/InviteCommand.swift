@@ -85,8 +85,8 @@ struct InviteCommand: AsyncParsableCommand {
         let count: Int = uses ?? 1
         StandardStreams.printError(
             PlainText.oneLine(
-                "regdns: invitation \(id) of \(invitation.text("node")) admits \(count) machine\(count == 1 ? "" : "s") "
-                    + "until \(invitation.text("expires"))"))
+                "regdns: invitation \(id) of \(invitation.text("node")) admits \(count) "
+                    + "\(count == 1 ? "machine" : "machines") until \(invitation.text("expires"))"))
     }
 
     private func body() throws(UserError) -> JSONValue {

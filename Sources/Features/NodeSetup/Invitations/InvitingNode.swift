@@ -94,6 +94,8 @@ final class InvitingNode: ServerPart {
             throw APIError(.conflict, "This node cannot read its own settings", detail: error.summary)
         }
         admission.issuer = name
+        // The joining node makes this file public, so a key in it must stay out.
+        admission.files[HTTPSettings.tlsCA.spec.name] = [Admission.File(content: try authority().pem)]
         if let cluster {
             guard let keys = await cluster.gossipKeys() else { throw Self.unavailable }
             admission.gossipKeys = keys

@@ -73,9 +73,9 @@ struct JoinClient: Sendable {
         guard let file = admission.files["operator-token-file"]?.first,
             let secret = try? TextDecoder.secret(file.content)
         else { return false }
+        let parts: [String] = [admission.invitation, "admitted", admission.node].map(PercentEncoding.part)
         let request = HTTPRequest(
-            .DELETE,
-            "\(InvitationAPI.path)/\(PercentEncoding.part(admission.invitation))/admitted/\(PercentEncoding.part(admission.node))",
+            .DELETE, ([InvitationAPI.path] + parts).joined(separator: "/"),
             headers: ["Authorization": "Bearer " + String(decoding: secret, as: UTF8.self)])
         return (try? await Self.send(request, with: agent))?.status == 200
     }

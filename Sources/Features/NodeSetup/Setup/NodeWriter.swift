@@ -73,7 +73,7 @@ struct NodeWriter {
             }
             file.authorities = String(decoding: bundle.pem, as: UTF8.self)
         }
-        file.token = try text("operator-token-file").map { path throws(UserError) in
+        file.token = try (text("auth") == "none" ? nil : text("operator-token-file")).map { path throws(UserError) in
             try SecretFile(location: "--operator-token-file", path: path).readToken()
         }
         let secrets: String? = text("jwt-secret-file")

@@ -72,7 +72,7 @@ package struct ClientFile: Sendable {
 
     /// The text of the file, with comments.
     package var text: String {
-        func entry(_ key: String, _ values: [String], isList: Bool = false, _ comment: String) -> String? {
+        func entry(key: String, _ values: [String], isList: Bool = false, _ comment: String) -> String? {
             guard let first = values.first else { return nil }
             return "# \(comment)\n\(key): \(isList ? YAMLText.list(values) : YAMLText.scalar(first))"
         }
@@ -82,11 +82,11 @@ package struct ClientFile: Sendable {
         }
         let blocks: [String?] = [
             "# Settings for the regdns CLI. Flags and REGDNS_ variables override them.",
-            entry("servers", servers.map(\.description), isList: true, "The CLI tries these in order."),
-            entry("token", [token].compactMap(\.self), "This secret is sent only to the servers above."),
-            entry("jwt-secret-file", [jwtSecretFile].compactMap(\.self), "'regdns token' signs with this secret."),
-            entry("jwt-issuer", [jwtIssuer].compactMap(\.self), "The iss claim that the servers require."),
-            entry("jwt-audience", jwtAudiences, isList: true, "The aud claim that the servers require."), bundle,
+            entry(key: "servers", servers.map(\.description), isList: true, "The CLI tries these in order."),
+            entry(key: "token", [token].compactMap(\.self), "This secret is sent only to the servers above."),
+            entry(key: "jwt-secret-file", [jwtSecretFile].compactMap(\.self), "'regdns token' signs with this secret."),
+            entry(key: "jwt-issuer", [jwtIssuer].compactMap(\.self), "The iss claim that the servers require."),
+            entry(key: "jwt-audience", jwtAudiences, isList: true, "The aud claim that the servers require."), bundle,
         ]
         return blocks.compactMap(\.self).joined(separator: "\n\n") + "\n"
     }

@@ -26,13 +26,13 @@ extension UserError {
             guard environment[ClientVariables.clientConfig] == nil, FileStatus(ClientFile.systemPath) != nil else {
                 return nil
             }
-            return
-                "run the command with sudo, because only root can read \(ClientFile.systemPath), or pass your own credentials"
+            return "run the command with sudo, because only root can read \(ClientFile.systemPath), or pass your own "
+                + "credentials"
         }
         guard error.status == 401, file.token != nil, !file.servers.contains(where: { error.servers.contains("\($0)") })
         else { return nil }
-        return
-            "pass a valid token with --token or --token-file; the one in \(file.path) is only for the servers listed there"
+        return "pass a valid token with --token or --token-file; the one in \(file.path) is only for the servers "
+            + "listed there"
     }
 
     private static func remedy(for cause: TLSFailureCause) -> String {

@@ -12,7 +12,8 @@ package struct ClientOptions: ParsableArguments {
         name: .customLong("server"),
         help: ArgumentHelp(
             "Server URL (default: those in client.yaml, or \(ServerURL.defaultText); environment: "
-                + "\(ClientVariables.server)). Repeat the option or separate URLs with commas to fail over between servers.",
+                + "\(ClientVariables.server)). Repeat the option or separate URLs with commas to fail over "
+                + "between servers.",
             valueName: "URL"))
     package var servers: [String] = []
 
@@ -94,6 +95,14 @@ package struct ClientOptions: ParsableArguments {
             urls.append(try ServerURL(PlainText.trimmed(text) { $0.isWhitespace && !$0.isNewline }))
         }
         return urls
+    }
+
+    /// Returns these options without the other servers of `client.yaml`, which lists its own node first. Use it where
+    /// a peer cannot stand in for that node.
+    package func withoutListedPeers() throws(UserError) -> ClientOptions {
+        var options: ClientOptions = self
+        if !namesServers, let first = try ClientFile.find()?.servers.first { options.servers = [first.description] }
+        return options
     }
 
     /// Returns a client for the servers of `serverURLs`.

@@ -1,0 +1,20 @@
+import Settings
+import Testing
+
+@testable import NodeSetup
+@testable import regdns
+
+@Suite("Settings that a joining node receives")
+struct SharedSettingsTests {
+    @Test("Each name is that of a setting, and has one rule")
+    func names() {
+        let names = Array(SharedSettings.required) + SharedSettings.overridable + SharedSettings.gossipKeys
+        #expect(names.filter { SettingTable.server.byName[$0] == nil } == [])
+        #expect(Set(names).count == names.count)
+    }
+
+    @Test("None names a directory, whose content a joining node would not receive")
+    func directories() {
+        #expect(SettingTable.server.all.filter { SharedSettings.contains($0.name) && $0.placeholder == "DIR" }.isEmpty)
+    }
+}
