@@ -381,7 +381,7 @@ struct TenantRoutesTests {
                 "/", "/uptime", "/healthz", "/readyz", "/openapi.json", "/v1/{path...}", "/ui", "/ui/assets/{name}",
                 "//v1/{path...}",
                 "/ui/sign-in",
-                "/ui/sign-out",
+                "/ui/sign-out", "/api/v1/cluster/ca", "/api/v1/cluster/admissions",
             ])
     }
 

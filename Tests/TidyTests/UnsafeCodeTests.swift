@@ -24,6 +24,7 @@ struct UnsafeCodeTests {
         "ByteOrder.swift",
         "Certificate.swift",
         "CertificateAuthority.swift",
+        "CertificateBundle.swift",
         "ChildProgram.swift",
         "CompressedBytes.swift",
         "DNSView.swift",

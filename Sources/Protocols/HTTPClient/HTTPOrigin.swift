@@ -40,6 +40,11 @@ package struct HTTPOrigin: Hashable, Sendable, CustomStringConvertible {
         }
     }
 
+    /// The name or IP address without brackets, and the port. Nil for a Unix socket.
+    package var hostAndPort: (host: String, port: Int)? {
+        if case .network(let host, let port) = address { (host, port) } else { nil }
+    }
+
     package var description: String {
         if case .socket(let path) = address { return "unix://\(path)" }
         return "\(isSecure ? "https" : "http")://\(authority)"

@@ -1,3 +1,4 @@
+import Files
 package import TLS
 
 /// A server certificate that a node has issued to itself with the cluster's CA.
@@ -53,5 +54,25 @@ package struct CertificateSubject: Sendable {
     package init(names: @escaping @Sendable () -> CertificateNames, now: @escaping @Sendable () -> Int64) {
         self.names = names
         self.now = now
+    }
+}
+
+extension CertificateFiles {
+    /// Returns the chain that a server with these files would present now, or nil if they have no certificate.
+    package func serverChain() throws(UserError) -> CertificateBundle? {
+        var watched = WatchedFiles()
+        return try load(&watched).material.certificate.flatMap(CertificateBundle.init)
+    }
+
+    /// Reads the files and, if they are those of a CA, issues a certificate.
+    func load(_ watched: inout WatchedFiles) throws(UserError) -> (material: TLSMaterial, issued: IssuedCertificate?) {
+        let material: TLSMaterial = try read(&watched)
+        guard let subject else { return (material, nil) }
+        do {
+            let issued = try IssuedCertificate(from: material, names: subject.names(), now: subject.now())
+            return (issued.material, issued)
+        } catch {
+            throw self.error(error)
+        }
     }
 }

@@ -39,7 +39,7 @@ package final class ReloadableTLS<Configuration: RenewableTLS>: Sendable {
         self.files = files
         self.purpose = purpose
         var watched = WatchedFiles()
-        let (material, issued) = try Self.load(files, &watched)
+        let (material, issued) = try files.load(&watched)
         do {
             side = try make(material)
             state = Mutex(State(watched: watched, expiry: try material.certificateExpiry, issued: issued))
@@ -76,7 +76,7 @@ package final class ReloadableTLS<Configuration: RenewableTLS>: Sendable {
     package func reload(_ logger: Logger, filesAreComplete: Bool = true) {
         var watched = WatchedFiles()
         do throws(UserError) {
-            let (material, issued) = try Self.load(files, &watched)
+            let (material, issued) = try files.load(&watched)
             let expiry: Int64? = try use(material)
             state.withLock { $0 = State(watched: watched, expiry: expiry, issued: issued) }
             logger.notice("reloaded TLS certificates for \(purpose)")
@@ -107,19 +107,6 @@ package final class ReloadableTLS<Configuration: RenewableTLS>: Sendable {
             return new
         }
         if let renewed { logger.notice("renewed the TLS certificate for \(purpose): \(renewed.names)") }
-    }
-
-    private static func load(
-        _ files: CertificateFiles, _ watched: inout WatchedFiles
-    ) throws(UserError) -> (TLSMaterial, IssuedCertificate?) {
-        let material: TLSMaterial = try files.read(&watched)
-        guard let subject = files.subject else { return (material, nil) }
-        do {
-            let issued = try IssuedCertificate(from: material, names: subject.names(), now: subject.now())
-            return (issued.material, issued)
-        } catch {
-            throw files.error(error)
-        }
     }
 
     /// Applies the certificates. Returns the expiry time in Unix seconds, if there is a certificate.

@@ -41,14 +41,15 @@ struct InvitationAPI: Sendable {
         let uses: Int64 = try body.integer("uses", in: 1...Int64(Invitation.maxUses)) ?? 1
         let lifetime: Int64 =
             try body.integer("lifetime_seconds", in: 1...Invitation.maxLifetimeSeconds) ?? Self.defaultLifetimeSeconds
-        var origin: HTTPOrigin = node.origin(of: invocation.call)
-        if let address = try body.string("address") {
-            guard let given = InvitationToken.origin(address) else {
+        let chosen: HTTPOrigin? = try body.string("address").map { address throws(APIError) in
+            guard let origin = InvitationToken.origin(address), address.hasSuffix(":\(origin.hostAndPort?.port ?? 0)")
+            else {
                 throw Self.failure.with(detail: "address: \(PlainText.quoted(address)), expected HOST:PORT")
             }
-            origin = given
+            return origin
         }
         try await node.checkCanInvite()
+        let origin: HTTPOrigin = try node.invitationOrigin(chosen: chosen, call: invocation.call)
         let token = InvitationToken(
             secret: .random(count: InvitationToken.secretBytes), pin: InvitationToken.pin(of: try node.authority().der),
             node: origin)

@@ -1,7 +1,6 @@
 import APISupport
 import Basics
 import FeatureAPI
-import Files
 import HTTPClient
 import HTTPServer
 import RegistryService
@@ -14,7 +13,6 @@ import TLS
 final class InvitingNode: ServerPart {
     /// The most members that a joining node is told about. It learns the others by gossip.
     static let maxPeers: Int = 8
-    private static let maxBundleBytes: Int = 1 << 20
 
     let name: String
     /// Nil without gossip.
@@ -55,9 +53,7 @@ final class InvitingNode: ServerPart {
         guard let path = values.withLock({ $0.value(HTTPSettings.tlsCA) }) else {
             throw APIError(.notFound, "This node has no CA", detail: "--tls-ca is not set")
         }
-        guard let text = try? TextFile.utf8(path, maxBytes: Self.maxBundleBytes, invalidBytes: .keep),
-            let bundle = CertificateBundle(pem: text)
-        else {
+        guard let bundle = NodeCertificates.read(path) else {
             throw APIError(.conflict, "This node has no CA", detail: "--tls-ca is not a readable certificate file")
         }
         return bundle
@@ -66,7 +62,7 @@ final class InvitingNode: ServerPart {
     /// The HTTP port as other machines reach it.
     ///
     /// - Parameter call: A request to this node, which shows the port if the kernel has chosen it.
-    func origin(of call: HTTPCall) -> HTTPOrigin {
+    private func origin(of call: HTTPCall) -> HTTPOrigin {
         let endpoints: [SocketEndpoint] = plan.http.endpoints
         let endpoint: SocketEndpoint? =
             endpoints.first { $0.host == plan.gossipAddress } ?? endpoints.first { !$0.isLoopback } ?? endpoints.first
@@ -75,6 +71,25 @@ final class InvitingNode: ServerPart {
         return HTTPOrigin(
             host: plan.advertisedAddress ?? specific ?? plan.agentAddress,
             port: port ?? call.authority.split(separator: ":").last.flatMap { Int($0) } ?? 443, isSecure: true)
+    }
+
+    /// Returns the address for an invitation. Throws if no joining node could verify this node's certificate there.
+    ///
+    /// - Parameter chosen: The address that the operator has named.
+    func invitationOrigin(chosen: HTTPOrigin?, call: HTTPCall) throws(APIError) -> HTTPOrigin {
+        let certificates: NodeCertificates
+        do throws(UserError) {
+            certificates = try NodeCertificates(values.withLock { $0 })
+        } catch {
+            throw APIError(.conflict, "This node cannot read its own settings", detail: error.summary)
+        }
+        let origin: HTTPOrigin = chosen ?? origin(of: call)
+        guard let (host, port) = origin.hostAndPort, !certificates.covers(host) else { return origin }
+        if chosen == nil, let name = certificates.hostName { return HTTPOrigin(host: name, port: port, isSecure: true) }
+        throw APIError(
+            .conflict, "This node cannot invite others",
+            detail: "its certificate does not contain \(host); add that to --tls-name, or to the --tls-cert certificate"
+        )
     }
 
     /// Returns the running members, with this node first.
@@ -102,7 +117,9 @@ final class InvitingNode: ServerPart {
         }
         let peers: [ClusterMember] = Array(members.filter { $0.role == "regdns" }.prefix(Self.maxPeers))
         admission.peers = peers.map(\.address)
-        admission.servers = ["\(origin(of: call))"] + peers.filter { !$0.isSelf }.compactMap(Self.url)
+        admission.servers =
+            ["\((try? invitationOrigin(chosen: nil, call: call)) ?? origin(of: call))"]
+            + peers.filter { !$0.isSelf }.compactMap(Self.url)
         return admission
     }
 

@@ -49,7 +49,9 @@ package struct NodeInstaller {
             name: ProcessEnvironment.hostName, address: address, variables: environmentFile?.variables ?? [:])
         try draft.addNewSecrets(now: RegistryClock.system.unixMilliseconds() / 1_000)
         try environmentFile?.checkOverrides(of: draft.settings, reserved: [], table: server.table)
-        var warnings: [String] = try NodeWriter(draft: draft, server: server, environmentFile: environmentFile).write()
+        var warnings: [String] = try NodeWriter(
+            draft: draft, address: address, server: server, environmentFile: environmentFile
+        ).write()
         if draft.settings["tls-ca"] == nil {
             warnings.append("without --tls-ca, client.yaml has no CA, and this node cannot invite others")
         }
@@ -77,8 +79,10 @@ package struct NodeInstaller {
             try environmentFile?.checkOverrides(
                 of: draft.settings, reserved: SharedSettings.required.union(SharedSettings.gossipKeys),
                 table: server.table)
-            let warnings: [String] = try NodeWriter(draft: draft, server: server, environmentFile: environmentFile)
-                .write()
+            let warnings: [String] = try NodeWriter(
+                draft: draft, address: address, server: server, environmentFile: environmentFile
+            )
+            .write()
             report(draft.settings, .joined(admission), warnings: warnings)
         } catch {
             guard await client.release(admission) else {
@@ -135,10 +139,8 @@ package struct NodeInstaller {
     }
 
     private func checkCluster(of settings: [String: String], is token: InvitationToken) throws(UserError) {
-        let pem: [UInt8]? = settings["tls-ca"].flatMap {
-            try? TextFile.utf8($0, maxBytes: 1 << 20, invalidBytes: .keep)
-        }
-        guard pem.flatMap(CertificateBundle.init).map({ InvitationToken.pin(of: $0.der) }) != token.pin else { return }
+        let authority: CertificateBundle? = settings["tls-ca"].flatMap(NodeCertificates.read)
+        guard authority.map({ InvitationToken.pin(of: $0.der) }) != token.pin else { return }
         throw UserError(
             .refused, what: layout.configuration, why: "belongs to a node of another cluster",
             remedy: "stop that node and remove its files and data, or choose another --dir")

@@ -1,4 +1,3 @@
-import Basics
 import CommandSupport
 import Files
 import Settings
@@ -7,6 +6,7 @@ import TLS
 /// Writes the files of a node, all or none.
 struct NodeWriter {
     let draft: NodeDraft
+    let address: NodeAddress
     let server: NodeInstaller.ServerSupport
     let environmentFile: EnvironmentFile?
 
@@ -37,11 +37,10 @@ struct NodeWriter {
             }
         }
         let values = try SettingValues(server.table, flags: draft.settings.mapValues { [$0] }, environment: [:])
-        // The service may be unable to read a file that root can.
-        let warnings: [String] = try FileOwner.acting(as: layout.owner) { () throws(UserError) in
-            try server.validate(values)
-        }
-        let client: ClientFile = try clientFile(values)
+        var warnings: [String] = try validate(values)
+        let certificates = try NodeCertificates(values)
+        warnings += try certificates.check(address: address.host)
+        let client: ClientFile = try clientFile(certificates)
         let hasSecret: Bool = draft.settings.contains { name, text in
             server.table.byName[name]?.isSecret == true || text.contains("://") && text.contains("@")
         }
@@ -58,21 +57,16 @@ struct NodeWriter {
         return warnings
     }
 
-    private func clientFile(_ values: SettingValues) throws(UserError) -> ClientFile {
+    private func clientFile(_ certificates: NodeCertificates) throws(UserError) -> ClientFile {
         func text(_ name: String) -> String? { draft.settings[name] }
         func list(_ name: String) -> [String] { text(name).flatMap { server.table.byName[name]?.values(in: $0) } ?? [] }
         var file = ClientFile(path: layout.clientFile)
         var seen: Set<String> = []
-        file.servers = try (ownURLs(values) + draft.servers).filter { seen.insert($0).inserted }
-            .map { text throws(UserError) in try ServerURL(text) }
-        if let path = text("tls-ca") {
-            let pem: [UInt8]? = try? TextFile.utf8(path, maxBytes: 1 << 20, invalidBytes: .keep)
-            guard let bundle = pem.flatMap(CertificateBundle.init) else {
-                throw UserError(
-                    what: "--tls-ca \(path)", why: "is not a readable certificate file", remedy: "specify a PEM file")
-            }
-            file.authorities = String(decoding: bundle.pem, as: UTF8.self)
+        file.servers = try (certificates.urls(address: address.host) + draft.servers).filter {
+            seen.insert($0).inserted
         }
+        .map { text throws(UserError) in try ServerURL(text) }
+        file.authorities = certificates.authority.map { String(decoding: $0.pem, as: UTF8.self) }
         file.token = try (text("auth") == "none" ? nil : text("operator-token-file")).map { path throws(UserError) in
             try SecretFile(location: "--operator-token-file", path: path).readToken()
         }
@@ -83,21 +77,16 @@ struct NodeWriter {
         return file
     }
 
-    /// Loopback comes first, because only such a client may register a check of a loopback address.
-    private func ownURLs(_ values: SettingValues) -> [String] {
-        let endpoints: [SocketEndpoint] = values.endpoints("http").filter { $0.port != 0 }
-        let own: String? = values.endpoints("gossip").first.flatMap {
-            ["0.0.0.0", "::"].contains($0.host) ? nil : $0.host
+    /// The service may be unable to read a file that root can.
+    private func validate(_ values: SettingValues) throws(UserError) -> [String] {
+        do throws(UserError) {
+            return try FileOwner.acting(as: layout.owner) { () throws(UserError) in try server.validate(values) }
+        } catch {
+            guard layout.owner != nil, error.why.contains("permission denied") else { throw error }
+            throw error.with(
+                remedy: "the service runs as the user regdns, so put the file in \(layout.directory) and run "
+                    + "'chown regdns FILE'")
         }
-        let all: [(host: String, port: Int)] = endpoints.flatMap { endpoint in
-            let local: String? = ["0.0.0.0": "127.0.0.1", "::": "::1"][endpoint.host]
-            return (local == nil ? [endpoint.host] : [local, own].compactMap(\.self)).map { ($0, endpoint.port) }
-        }
-        // Users' own certificates rarely include loopback.
-        let prefersLoopback: Bool = draft.settings["tls-cert"] == nil
-        let isPreferred: (String) -> Bool = { ["127.0.0.1", "::1"].contains($0) == prefersLoopback }
-        return (all.filter { isPreferred($0.host) } + all.filter { !isPreferred($0.host) })
-            .map { "https://" + HostPort.text($0.host, $0.port) }
     }
 
     private func perform(_ steps: () throws(FileTransaction.Failure) -> Void) throws(UserError) {

@@ -90,6 +90,9 @@ static inline int copenssl_add_extension(X509 *certificate, X509 *issuer, int id
     return is_added;
 }
 
+static inline STACK_OF(X509) *copenssl_new_chain(void) { return sk_X509_new_null(); }
+static inline void copenssl_free_chain(STACK_OF(X509) *chain) { sk_X509_pop_free(chain, X509_free); }
+
 static inline int copenssl_count(const GENERAL_NAMES *names) { return sk_GENERAL_NAME_num(names); }
 static inline const GENERAL_NAME *copenssl_name(const GENERAL_NAMES *names, int index) {
     return sk_GENERAL_NAME_value(names, index);
