@@ -3,7 +3,7 @@
 # as $CONFIGURATION and $INCREMENTAL select). Suites: skydns, amalgam8, amalgam8-clients, openapi, redis, eureka, consul,
 # docker, kubernetes, malformed, compliance, etcd, cluster, crash, health, resolver, authoritative, released, dashboard,
 # monitoring, xdp, lab, manual, archive, credentials, backup, integrations, membership, outages, changes,
-# locality, sites, routing and apply.
+# locality, sites, routing, apply and setup.
 # Others run only when named: images, container and engine, which start a Docker engine; ssdp, which needs root; peers,
 # which needs conda; small, which needs its own build; and limits and memory, which are slow.
 # SUITE/test_a,test_b selects files of a suite that uses unittest, and released/data or released/calls a part of `released`.
@@ -17,7 +17,7 @@ suites=("$@")
 [ ${#suites[@]} -gt 0 ] ||
     suites=(skydns amalgam8 amalgam8-clients openapi redis eureka consul docker kubernetes malformed compliance etcd
         cluster crash health resolver authoritative released dashboard monitoring xdp lab manual archive credentials
-        backup integrations membership outages changes locality sites routing apply)
+        backup integrations membership outages changes locality sites routing apply setup)
 python=$PWD/.venv/bin/python
 cases=$PWD/Tests/Conformance
 work=$(mktemp -d)
@@ -29,13 +29,32 @@ trap 'stop_all_servers; rm -rf "$work"' EXIT
 
 passed=0 failed=0 skipped=0
 
+# Sets without_client_files to a command prefix that hides the user's own client.yaml files behind an empty one.
+# REGDNS_CLIENT_CONFIG=off is only the fallback: servers of 0.4.0 warn about it, and some runners clear the environment.
+hide_client_files() {
+    local file mounts='' unshare=(unshare --mount) drop=()
+    unset REGDNS_CLIENT_CONFIG
+    without_client_files=()
+    for file in ~/.config/regdns/client.yaml /etc/regdns/client.yaml; do
+        if [ -r "$file" ]; then mounts+="mount -n --bind ${work@Q}/empty.yaml ${file@Q} && "; fi
+    done
+    [ -n "$mounts" ] || return 0
+    install --mode=600 /dev/null "$work/empty.yaml"
+    if [ "$(id -u)" -ne 0 ]; then
+        unshare+=(--user --map-current-user --keep-caps)
+        drop=(setpriv --inh-caps=-all --ambient-caps=-all)
+    fi
+    without_client_files=("${unshare[@]}" bash -c "$mounts"'exec "$@"' bash "${drop[@]}")
+    "${without_client_files[@]}" true || without_client_files=(env REGDNS_CLIENT_CONFIG=off)
+}
+
 # suite NAME SECONDS COMMAND…: runs a runner that ends with `N passed, N failed` and adds its counts, and those of
 # a line `N tests skipped`.
 suite() {
     local name=$1 seconds=$2 start=$SECONDS status=0 line
     shift 2
     printf -- '-- %s\n' "$name"
-    scripts/limit.sh "$seconds" "$@" >"$work/suite.log" 2>&1 || status=$?
+    scripts/limit.sh "$seconds" "${without_client_files[@]}" "$@" >"$work/suite.log" 2>&1 || status=$?
     line=$(grep -E '^[0-9]+ passed, [0-9]+ failed$' "$work/suite.log" | tail -n 1)
     # Failures and remarks in full, successes as a number.
     grep -vE '^(ok +|[0-9]+ passed, |0 tests skipped$)' "$work/suite.log"
@@ -438,6 +457,9 @@ run_routing() { unittests routing 900 "REGDNS_SEED=$seed"; }
 # regdns apply, and the other routes that read catalog files.
 run_apply() { unittests apply 900 "REGDNS_SEED=$seed"; }
 
+# regdns init, invite and join, client.yaml, and drills on the clusters that they set up.
+run_setup() { unittests setup 2400; }
+
 # The limits of docs/reference/limits.md and Tests/LIMITS.md that a real server can reach, including its timeouts.
 run_limits() { unittests limits 1800; }
 
@@ -452,6 +474,7 @@ run_peers() {
     selection=${selection:-${PEER_TESTS:-}}
     scripts/install-peers.sh || { failed=$((failed + 1)) && return; }
     unittests peers 3600 TEST_JOBS=1
+    [ -n "$selection" ] || suite 'setup: consul CLI' 300 "$python" -B "$cases/run_unittests.py" setup consul_cli
 }
 
 # What users of released versions have stored, and programs that were written against them.
@@ -588,6 +611,7 @@ if [ -z "${REGDNS:-}" ]; then
     REGDNS=$(source scripts/swift-options.sh && echo "$built_regdns")
 fi
 export REGDNS
+hide_client_files
 # A runner may see a crash only as a refused connection, so the Swift runtime writes its reports here.
 mkdir "$work/crashes"
 export SWIFT_BACKTRACE=output-to=$work/crashes

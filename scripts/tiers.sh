@@ -30,6 +30,7 @@ slow_files=(
     health/test_{restore,returning_node,run,skewed_witnesses,stores,upgrade}
     integrations/test_{scoped_upgrade,upgrade}
     locality/test_upgrade
+    setup/test_node_drills
     sites/test_upgrade
 )
 
@@ -65,6 +66,7 @@ quick_lanes=(
     'skydns amalgam8 compliance routing changes/test_concurrent_edits'
 )
 quick_lanes[0]+=' apply/test_api,test_files,test_idempotence,test_output,test_ownership,test_validation'
+quick_lanes[1]+=' setup/test_first_cluster'
 more_lanes=(
     "malformed manual $(files_of health) monitoring kubernetes amalgam8-clients $(files_of authoritative) outages"
     "openapi redis eureka consul resolver crash docker credentials $(files_of integrations) $(files_of backup)"
@@ -72,7 +74,7 @@ more_lanes=(
 more_lanes[0]+=" $(files_of locality)"
 more_lanes[0]+=" $(files_of apply apply/test_{api,files,idempotence,output,ownership,validation})"
 more_lanes[1]+=" membership $(files_of changes changes/test_{concurrent_edits,instance_properties})"
-more_lanes[1]+=" $(files_of sites sites/test_failover)"
+more_lanes[1]+=" $(files_of sites sites/test_failover) $(files_of setup setup/test_first_cluster)"
 
 # The tiers retry a failure once (retry.sh), but not in the tests and suites that look for lost data or use seeded input,
 # where one failure in many runs is a real bug. swift-failures.py recognizes the other seeded Swift tests by their source.

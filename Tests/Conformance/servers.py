@@ -106,9 +106,12 @@ class Server:
     def log(self):
         return (self.directory / "server.log").read_text()
 
+    def connect(self):
+        return http.client.HTTPConnection(self.http, timeout=60)
+
     def request(self, method, path, body=None, headers=None):
         """Returns the status and the body, which is decoded if it is JSON."""
-        connection = http.client.HTTPConnection(self.http, timeout=60)
+        connection = self.connect()
         try:
             if body is not None:
                 headers = {"Content-Type": "application/json", **(headers or {})}
