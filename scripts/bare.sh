@@ -3,7 +3,7 @@
 # there as the installation guide says: over an upgrade, until it is purged, and beside other DNS servers. Needs
 # root. The Debians are in $BARE_ROOT (.build/bare) and made when they are missing. $REGDNS is a binary to package in the
 # place of a fresh release build, and $BARE_OPTIONS what systemd-nspawn needs for it. Writes "passed failed skipped" to
-# the file COUNTS.
+# the file COUNTS. It also sets up the production guide's cluster on three machines; with BARE_ONLY=cluster, only that.
 # If $BARE_PACKAGE names a .deb file, the script builds nothing: it installs that file, registers an instance and
 # resolves it. Releases depend on that result, so it then fails instead of skipping.
 set -euo pipefail
@@ -17,7 +17,9 @@ passed=0 failed=0
 work=$(mktemp -d)
 # shellcheck source=scripts/container.sh
 source scripts/container.sh
-trap 'halt; rm -rf "$work"' EXIT
+# shellcheck source=scripts/bare-cluster.sh
+source scripts/bare-cluster.sh
+trap 'halt; halt_machines; rm -rf "$work"' EXIT
 read -ra options <<<"${BARE_OPTIONS:-}"
 
 skip() {
@@ -196,6 +198,11 @@ REGDNS=${REGDNS:-.build/release/regdns} VERSION=0.0.1 scripts/package.sh
 options+=("--bind-ro=$work/packages:/packages" "--bind-ro=$PWD/Tests/Released/c732a75:/released")
 
 boot "$roots/plain" "${options[@]}" || skip 'systemd-nspawn cannot boot a Debian here'
+if [ "${BARE_ONLY:-}" = cluster ]; then
+    halt
+    check_cluster || true
+    finish
+fi
 plain
 # afresh FOLDER NAME COMMAND…: a check in a Debian that has not seen regdns yet.
 afresh() {
@@ -211,4 +218,6 @@ for sources in 'files dns' 'files resolve [!UNAVAIL=return] dns'; do
     afresh others "a machine with a global DNS= and 'hosts: $sources' is set up" prepare_resolved "$sources"
     check_resolved
 done
+halt
+check_cluster || true
 finish
