@@ -1,12 +1,12 @@
 """Nodes are lost, replaced and moved, and join during a key rotation, while clients use the others."""
 
+import contextlib
 import shutil
+import signal
 
 from drill import DrillTest
-from servers import DOMAIN
+from servers import wait_for
 from support import addresses, output, regdns, replace, setUpModule  # noqa: F401
-
-NXDOMAIN = 3
 
 
 class NodeDrills(DrillTest):
@@ -45,15 +45,25 @@ class NodeDrills(DrillTest):
             node.launch()
         self.assert_cluster(*(node.wait_until_ready() for node in (second, third, fourth)))
 
-    def test_the_first_node_restarts(self):
+    def test_every_node_catches_up_before_it_is_ready_after_a_restart(self):
+        def readiness(node):
+            with contextlib.suppress(ConnectionError):
+                return node.request("GET", "/readyz")[0]
+
         first, second = self.start_cluster(2)
-        with self.traffic(second):
-            for service in ("missed-1", "missed-2", "missed-3"):
-                first.stop()
-                second.add(service)
-                response = first.start().query(f"{service}.{DOMAIN}")
-                self.assertNotEqual(response["rcode"], NXDOMAIN, "the node serves before it has caught up")
-                self.assert_cluster(first, second)
+        for title, node, peer in (("a joined node", second, first), ("the first node", first, second)):
+            node.stop()
+            peer.add(f"missed-by-{node.name}")
+            # Otherwise the peer might find the node before the test does.
+            peer.freeze()
+            node.launch("--join-timeout", "60s")
+            wait_for(lambda node=node: readiness(node), "the node listens", 60)
+            statuses = {readiness(node) for _ in range(20)}
+            peer.process.send_signal(signal.SIGCONT)
+            self.assertNotIn(200, statuses, f"{title} is ready with stale data")
+            output(node.wait_until_ready().cli("ready", "--wait", "60s", "--server", node.url))
+            self.assertEqual(node.addresses(f"missed-by-{node.name}"), ["10.0.0.9"])
+            self.assert_cluster(first, second)
 
     def test_nodes_join_at_each_stage_of_a_key_rotation(self):
         nodes, directory = self.start_cluster(2), self.directory()
