@@ -21,6 +21,8 @@ extension GossipService {
             case .joined(let member):
                 absentMembers.withLock { $0.remove(member.name) }
                 expectedMembers.withLock { $0.remove(member.name) }
+                // A slow disk must not delay the events.
+                Task { await joiner.savePeers() }
             case .failed(let member), .left(let member):
                 absentMembers.withLock { $0.add(member.name, now: clock.monotonicMilliseconds()) }
             default: continue

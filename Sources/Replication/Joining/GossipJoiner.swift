@@ -98,6 +98,14 @@ package actor GossipJoiner {
         return next
     }
 
+    /// Saves the peer list now. A node without seeds must know its first peer even if it restarts immediately, or it
+    /// would serve its old data as the cluster's.
+    package func savePeers() async {
+        nextSave = 0
+        // It fails only if the node has stopped.
+        try? await save(clock())
+    }
+
     /// Returns the addresses to dial now, and the time of the next step.
     private func discover() async throws(GossipNodeError) -> (targets: [GossipAddress], next: Milliseconds) {
         let now = clock()

@@ -37,11 +37,11 @@ struct Admission: Sendable, Hashable {
 extension Admission {
     /// Collects the shared settings of this node, and reads their files.
     init(_ values: SettingValues) throws(UserError) {
-        for spec in values.table.all where !SharedSettings.gossipKeys.contains(spec.name) {
+        for spec in values.table.all where !CopiedSettings.gossipKeys.contains(spec.name) {
             guard let entry = values.entry(spec.name), entry.origin != .byDefault else { continue }
             // Every node reads these from the store itself.
             if case .store = entry.origin { continue }
-            guard SharedSettings.contains(spec.name) else {
+            guard CopiedSettings.contains(spec.name) else {
                 if entry.text != "off" { omittedSettings.append(spec.name) }
                 continue
             }

@@ -134,7 +134,7 @@ struct NodeDraft: Sendable {
                 what: admission.issuer, why: "has the setting \(name), which this version of regdns lacks",
                 remedy: "install the version that the cluster runs")
         }
-        for (name, text) in settings where SharedSettings.required.contains(name) || name == "gossip-key" {
+        for (name, text) in settings where CopiedSettings.required.contains(name) || name == "gossip-key" {
             let theirs: String? = admission.settings[name] ?? table.byName[name]?.defaultText
             guard text != theirs else { continue }
             throw UserError(

@@ -77,7 +77,7 @@ package struct NodeInstaller {
             try draft.add(admission, table: server.table)
             draft.addMachine(name: admission.node, address: address, variables: environmentFile?.variables ?? [:])
             try environmentFile?.checkOverrides(
-                of: draft.settings, reserved: SharedSettings.required.union(SharedSettings.gossipKeys),
+                of: draft.settings, reserved: CopiedSettings.required.union(CopiedSettings.gossipKeys),
                 table: server.table)
             let warnings: [String] = try NodeWriter(
                 draft: draft, address: address, server: server, environmentFile: environmentFile

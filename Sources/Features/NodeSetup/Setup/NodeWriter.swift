@@ -14,6 +14,9 @@ struct NodeWriter {
 
     /// Returns the warnings that the server has about the settings.
     func write() throws(UserError) -> [String] {
+        if layout.owner != nil, !ServiceSandbox.isCustomized {
+            try ServiceSandbox.check(draft.settings, table: server.table)
+        }
         var transaction = FileTransaction()
         do throws(UserError) {
             return try write(in: &transaction)

@@ -19,6 +19,12 @@ extension UserError {
     /// Explains why `client.yaml` did not help, if that is the likely cause.
     private static func clientFileRemedy(for error: RegdnsError) -> String? {
         let environment: [String: String] = ProcessEnvironment.environment
+        if error.status == nil, error.tlsCause == nil || error.tlsCause == .peerUsesPlaintext,
+            let file = try? ClientFile.find(),
+            !error.servers.isEmpty, Set(error.servers).isSubset(of: file.servers.map(\.description))
+        {
+            return "start or restart the node, or check the servers in \(file.path)"
+        }
         guard error.status == 401 || [.peerRequiresTLS, .untrustedCertificate].contains(error.tlsCause) else {
             return nil
         }

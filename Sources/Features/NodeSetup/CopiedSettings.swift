@@ -1,7 +1,7 @@
 /// The settings that a joining node receives from the node that invited it, together with their files.
 ///
 /// The others describe one machine, such as its listeners, its name, its local files and its discovery sources.
-enum SharedSettings {
+enum CopiedSettings {
     /// All nodes must agree on these, so `regdns join` accepts no other value.
     static let required: Set<String> = [
         "tls-ca", "tls-ca-key", "domain", "path-prefix", "locality-network", "namespace-domain", "auth",

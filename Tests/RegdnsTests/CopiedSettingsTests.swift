@@ -5,16 +5,16 @@ import Testing
 @testable import regdns
 
 @Suite("Settings that a joining node receives")
-struct SharedSettingsTests {
+struct CopiedSettingsTests {
     @Test("Each name is that of a setting, and has one rule")
     func names() {
-        let names = Array(SharedSettings.required) + SharedSettings.overridable + SharedSettings.gossipKeys
+        let names = Array(CopiedSettings.required) + CopiedSettings.overridable + CopiedSettings.gossipKeys
         #expect(names.filter { SettingTable.server.byName[$0] == nil } == [])
         #expect(Set(names).count == names.count)
     }
 
     @Test("None names a directory, whose content a joining node would not receive")
     func directories() {
-        #expect(SettingTable.server.all.filter { SharedSettings.contains($0.name) && $0.placeholder == "DIR" }.isEmpty)
+        #expect(SettingTable.server.all.filter { CopiedSettings.contains($0.name) && $0.placeholder == "DIR" }.isEmpty)
     }
 }
