@@ -13,7 +13,7 @@ struct InitCommand: ParsableCommand {
             directory, and client.yaml for the CLI. It then prints how to start the node.
 
             Every setting of 'regdns serve' is accepted and written to regdns.yaml, and so are the settings of a file \
-            in --config. Secrets that are already in the directory are used. Running the command again changes nothing.
+            in --config. Secrets that are already in the directory are used. It is safe to repeat the command.
             """,
             examples: "sudo regdns init", "sudo regdns init --address 10.0.0.1 --domain corp.internal",
             "regdns init --dir n1 --address 127.0.1.1"))

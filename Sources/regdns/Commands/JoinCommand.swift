@@ -13,8 +13,8 @@ struct JoinCommand: AsyncParsableCommand {
             the same files as 'regdns init'. It then prints how to start the node.
 
             Every setting of 'regdns serve' is accepted and written to regdns.yaml, unless all nodes must agree on it \
-            and the cluster has another value. If the command fails, the invitation stays valid. Running the command \
-            again after it has succeeded changes nothing.
+            and the cluster has another value. If the command fails, the invitation stays valid. It is safe to \
+            repeat the command, also after the invitation has expired.
             """,
             examples: "sudo regdns join regdns1.3q2-7wAA...", "sudo regdns join --token-file join.token",
             "regdns invite | ssh 10.0.0.2 sudo regdns join -"))

@@ -41,6 +41,7 @@ struct InvitationAPI: Sendable {
         let uses: Int64 = try body.integer("uses", in: 1...Int64(Invitation.maxUses)) ?? 1
         let lifetime: Int64 =
             try body.integer("lifetime_seconds", in: 1...Invitation.maxLifetimeSeconds) ?? Self.defaultLifetimeSeconds
+        try await node.checkCanInvite()
         let chosen: HTTPOrigin? = try body.string("address").map { address throws(APIError) in
             guard let origin = InvitationToken.origin(address), address.hasSuffix(":\(origin.hostAndPort?.port ?? 0)")
             else {
@@ -48,7 +49,6 @@ struct InvitationAPI: Sendable {
             }
             return origin
         }
-        try await node.checkCanInvite()
         let origin: HTTPOrigin = try node.invitationOrigin(chosen: chosen, call: invocation.call)
         let token = InvitationToken(
             secret: .random(count: InvitationToken.secretBytes), pin: InvitationToken.pin(of: try node.authority().der),

@@ -41,7 +41,7 @@ package struct NodeInstaller {
 
     /// Sets up the first node of a cluster.
     package func initialize() throws(UserError) {
-        if let settings = try existingSettings() { return report(settings, .unchanged) }
+        if let settings = try existingSettings() { return repeatSetup(settings) }
         let address = try NodeAddress(chosen: options.address, given: given)
         let environmentFile: EnvironmentFile? = try serviceEnvironment()
         var draft = NodeDraft(layout: layout, settings: givenSettings)
@@ -49,13 +49,8 @@ package struct NodeInstaller {
             name: ProcessEnvironment.hostName, address: address, variables: environmentFile?.variables ?? [:])
         try draft.addNewSecrets(now: RegistryClock.system.unixMilliseconds() / 1_000)
         try environmentFile?.checkOverrides(of: draft.settings, reserved: [], table: server.table)
-        var warnings: [String] = try NodeWriter(
-            draft: draft, address: address, server: server, environmentFile: environmentFile
-        ).write()
-        if draft.settings["tls-ca"] == nil {
-            warnings.append("without --tls-ca, client.yaml has no CA, and this node cannot invite others")
-        }
-        report(draft.settings, .initialized, warnings: warnings)
+        let writer = NodeWriter(draft: draft, address: address, server: server, environmentFile: environmentFile)
+        report(draft.settings, .initialized, warnings: try writer.write())
     }
 
     /// Sets up a further node. If that fails, the invitation can be used again.
@@ -63,7 +58,7 @@ package struct NodeInstaller {
         let token: InvitationToken = try await options.invitation()
         if let settings = try existingSettings() {
             try checkCluster(of: settings, is: token)
-            return report(settings, .unchanged)
+            return repeatSetup(settings)
         }
         let address = try NodeAddress(chosen: self.options.address, given: given)
         let environmentFile: EnvironmentFile? = try serviceEnvironment()
@@ -79,11 +74,8 @@ package struct NodeInstaller {
             try environmentFile?.checkOverrides(
                 of: draft.settings, reserved: CopiedSettings.required.union(CopiedSettings.gossipKeys),
                 table: server.table)
-            let warnings: [String] = try NodeWriter(
-                draft: draft, address: address, server: server, environmentFile: environmentFile
-            )
-            .write()
-            report(draft.settings, .joined(admission), warnings: warnings)
+            let writer = NodeWriter(draft: draft, address: address, server: server, environmentFile: environmentFile)
+            report(draft.settings, .joined(admission), warnings: try writer.write())
         } catch {
             guard await client.release(admission) else {
                 throw error.with(remedy: error.remedy + ", and create a new invitation, because this one has been used")
@@ -136,6 +128,19 @@ package struct NodeInstaller {
                 remedy: "edit the file to change the node, or choose another --dir for a new one")
         }
         return settings
+    }
+
+    /// A problem is only a warning, because the server may also get settings from flags and variables.
+    private func repeatSetup(_ settings: [String: String]) {
+        do throws(UserError) {
+            let values = try SettingValues(server.table, flags: settings.mapValues { [$0] }, environment: [:])
+            let writer = NodeWriter(
+                draft: NodeDraft(layout: layout, settings: settings),
+                address: try NodeAddress(chosen: options.address, given: values), server: server)
+            report(settings, try writer.repair(values) ? .repaired : .unchanged)
+        } catch {
+            report(settings, .unchanged, warnings: [error.summary])
+        }
     }
 
     private func checkCluster(of settings: [String: String], is token: InvitationToken) throws(UserError) {

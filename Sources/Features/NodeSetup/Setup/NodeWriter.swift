@@ -8,7 +8,7 @@ struct NodeWriter {
     let draft: NodeDraft
     let address: NodeAddress
     let server: NodeInstaller.ServerSupport
-    let environmentFile: EnvironmentFile?
+    var environmentFile: EnvironmentFile?
 
     private var layout: NodeLayout { draft.layout }
 
@@ -24,6 +24,20 @@ struct NodeWriter {
             transaction.rollBack()
             throw error
         }
+    }
+
+    /// Checks a node that has been set up before, and writes its `client.yaml` again if that is missing.
+    ///
+    /// - Returns: Whether it wrote the file.
+    func repair(_ values: SettingValues) throws(UserError) -> Bool {
+        _ = try validate(values)
+        guard FileStatus(layout.clientFile) == nil else { return false }
+        let text: String = try clientFile(NodeCertificates(values)).text
+        var transaction = FileTransaction()
+        try perform { () throws(FileTransaction.Failure) in
+            try transaction.commit(replacing: layout.clientFile, Array(text.utf8), mode: 0o600, owner: nil)
+        }
+        return true
     }
 
     /// `regdns.yaml` comes last, so a node that has one is complete even if the command was killed.
@@ -44,6 +58,7 @@ struct NodeWriter {
         let certificates = try NodeCertificates(values)
         warnings += try certificates.check(address: address.host)
         let client: ClientFile = try clientFile(certificates)
+        if client.servers.isEmpty { warnings.append("--http has no fixed port, so client.yaml lists no server") }
         let hasSecret: Bool = draft.settings.contains { name, text in
             server.table.byName[name]?.isSecret == true || text.contains("://") && text.contains("@")
         }
@@ -64,14 +79,13 @@ struct NodeWriter {
         func text(_ name: String) -> String? { draft.settings[name] }
         func list(_ name: String) -> [String] { text(name).flatMap { server.table.byName[name]?.values(in: $0) } ?? [] }
         var file = ClientFile(path: layout.clientFile)
-        var seen: Set<String> = []
-        file.servers = try (certificates.urls(address: address.host) + draft.servers).filter {
-            seen.insert($0).inserted
+        for text in certificates.urls(address: address.host) + draft.servers {
+            let url = try ServerURL(text)
+            if !file.servers.contains(url) { file.servers.append(url) }
         }
-        .map { text throws(UserError) in try ServerURL(text) }
         file.authorities = certificates.authority.map { String(decoding: $0.pem, as: UTF8.self) }
-        file.token = try (text("auth") == "none" ? nil : text("operator-token-file")).map { path throws(UserError) in
-            try SecretFile(location: "--operator-token-file", path: path).readToken()
+        if let path = text("operator-token-file"), text("auth") != "none", !file.servers.isEmpty {
+            file.token = try SecretFile(location: "--operator-token-file", path: path).readToken()
         }
         let secrets: String? = text("jwt-secret-file")
         file.jwtSecretFile = secrets.flatMap { FileStatus($0) == nil ? list("jwt-secret-file").last : $0 }

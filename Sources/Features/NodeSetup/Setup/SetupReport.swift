@@ -11,6 +11,8 @@ struct SetupReport {
         case initialized
         case joined(Admission)
         case unchanged
+        /// The node had been set up, but lacked its `client.yaml`.
+        case repaired
     }
 
     let layout: NodeLayout
@@ -38,6 +40,7 @@ struct SetupReport {
             case .initialized: ["Set up \(node) as the first node of a cluster, in \(layout.directory)."]
             case .joined(let admission): ["Set up \(node) to join \(admission.issuer), in \(layout.directory)."]
             case .unchanged: ["\(node) is already set up in \(layout.directory), so nothing was changed."]
+            case .repaired: ["\(node) is already set up in \(layout.directory), so only client.yaml was written."]
             }
         let listeners: [(name: String, title: String)] = [
             ("dns", "DNS"), ("http", "HTTPS"), ("gossip", "Gossip"), ("etcd", "etcd API"),
@@ -61,7 +64,7 @@ struct SetupReport {
                 "  export \(ClientVariables.clientConfig)=\(ShellWord.quoted(layout.clientFile))",
             ]
         }
-        if case .initialized = outcome, settings["tls-ca"] != nil {
+        if case .initialized = outcome, obstacleToInviting == nil {
             lines += ["Then invite each further machine with:", "  \(layout.isService ? "sudo " : "")regdns invite"]
         }
         return lines
@@ -72,8 +75,17 @@ struct SetupReport {
             ? "regdns serve --config \(ShellWord.quoted(layout.configuration))" : "sudo systemctl restart regdns"
     }
 
+    private var obstacleToInviting: String? {
+        if settings["tls-ca"] == nil { return "without --tls-ca" }
+        if settings["auth"] == "none" { return "with --auth none" }
+        return ["http", "gossip"].first { settings[$0] == "off" }.map { "with --\($0) off" }
+    }
+
     private var ownWarnings: [String] {
         var warnings: [String] = []
+        if case .initialized = outcome, let obstacleToInviting {
+            warnings.append("\(obstacleToInviting), this node cannot invite others")
+        }
         if settings["gossip"]?.hasPrefix("127.0.0.1:") == true {
             warnings.append("the node's address is 127.0.0.1, which other machines cannot reach")
         }
