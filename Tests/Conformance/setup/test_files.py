@@ -67,6 +67,19 @@ class Files(SetupTest):
         output(self.first.cli("invite", "--cancel", token.id))
         self.assertEqual(snapshot(node.join(token).root), before)
 
+    def test_repeating_init_restores_the_client_file_but_no_secret(self):
+        node = self.node().join(self.first.invite())
+        before = node.settings("client.yaml")
+        (node.root / "client.yaml").unlink()
+        output(regdns("init", "--dir", node.root))
+        after = node.settings("client.yaml")
+        self.assertIn(node.url, after["servers"])
+        self.assertEqual(after | {"servers": []}, before | {"servers": []})
+        self.assertEqual(mode(node.root / "client.yaml"), 0o600)
+        (node.root / "jwt.secret").unlink()
+        self.assertIn("jwt.secret", regdns("init", "--dir", node.root).stderr)
+        self.assertFalse((node.root / "jwt.secret").exists())
+
     def test_concurrent_inits_leave_one_working_node(self):
         node = self.node()
         with ThreadPoolExecutor(3) as pool:
