@@ -58,8 +58,8 @@ let core: [Target] = [
     module(
         "Core/ServerRuntime",
         [
-            "Basics", "CDatagram", "JSON", "Listening", "Metrics", "Settings", "Logging", "NIOCore", "NIOPosix",
-            "ServiceLifecycle", "SystemPackage", "UnixSignals",
+            "Basics", "CDatagram", "Cryptography", "JSON", "Listening", "Metrics", "Settings", "Logging", "NIOCore",
+            "NIOPosix", "ServiceLifecycle", "SystemPackage", "UnixSignals",
         ]),
     module("Core/Settings", ["Basics", "DNSClient", "DNSWire", "Files", "TLS", "YAML", "Logging", "NIOCore"]),
     .target(
@@ -394,6 +394,9 @@ let testTargets: [Target] = [
             "FileSource", "HealthChecks", "JSON", "Kubernetes", "RegdnsTestKit", "RegistryStore", "SSDPSource",
             "Settings", "Logging", "NIOCore", "NIOHTTP1", "NIOPosix",
         ]),
+    tests(
+        "ClusterNodeTests",
+        ["ClusterNode", "Cryptography", "FeatureAPI", "Metrics", "RegistryStore", "ServerRuntime", "Settings", "Logging"]),
     tests(
         "ConsulAPITests",
         [

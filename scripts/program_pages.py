@@ -53,6 +53,7 @@ METRIC_SECTIONS = {
 OPEN_LABELS = """
     code compiler file method namespace node operation secondary server service version zone
     regdns_catalog_:source regdns_site_:peer regdns_etcd_handshakes_failed_total:event
+    regdns_gossip_setting_:peer regdns_gossip_setting_:setting
 """.split()
 
 

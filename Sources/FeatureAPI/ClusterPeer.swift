@@ -9,11 +9,14 @@ package struct ClusterPeer: Sendable {
     package typealias Send = @Sendable (_ topic: String, _ request: [UInt8]) async -> Reply
 
     package let name: String
+    /// Identifies the peer's process, so it changes with a restart. Nil if the peer has failed or left.
+    package let origin: String?
     /// Sends a request to the handler that the peer has passed to `Cluster.serve`. It fails within seconds.
     package let send: Send
 
-    package init(name: String, send: @escaping Send) {
+    package init(name: String, origin: String? = nil, send: @escaping Send) {
         self.name = name
+        self.origin = origin
         self.send = send
     }
 }

@@ -162,6 +162,18 @@ groups:
             `regdns keys rotate` to change it.
           runbook: docs/reference/alerts.md#regdnsgossipkeys
 
+      - alert: RegdnsSettingDiffers
+        expr: regdns_gossip_setting_differs == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: --{{ $labels.setting }} differs between {{ $labels.instance }} and the node {{ $labels.peer }}
+          description: >-
+            The two nodes resolve different names or accept different credentials, so a client's result depends on the
+            node that it reaches. Run `regdns members` to find the node that differs from the others, and correct its
+            setting or file.
+          runbook: docs/reference/alerts.md#regdnssettingdiffers
+
       - alert: RegdnsDiverged
         expr: increase(regdns_replication_divergence_total[1h]) > 2
         labels: {severity: warning}

@@ -16,7 +16,7 @@ package final class AccessControl: ServerPart {
     /// The authenticator that the HTTP routers use.
     package let authenticator: any Authenticator
     package let rules: RequestRules
-    private let configuration: AccessConfiguration
+    let configuration: AccessConfiguration
     /// The key files, whose list a reload can change. Nil unless the server verifies tokens.
     private let tokenFiles: Mutex<TokenFiles?>
     let tokens: TokenAuthenticator?
@@ -29,6 +29,7 @@ package final class AccessControl: ServerPart {
     private let logger: Logger
     /// The errors from the last reload, one for each file whose previous version is still in use.
     private let reloadErrors = Mutex<[UserError]>([])
+    private let shared = Mutex<[SharedSetting]>([])
 
     package init(_ configuration: AccessConfiguration, clock: RegistryClock, logger: Logger) throws(UserError) {
         self.configuration = configuration
@@ -89,6 +90,7 @@ package final class AccessControl: ServerPart {
                 now: { Double(clock.unixMilliseconds()) / 1_000 }, validity: { secrets.validity(of: $0) })
         }
         self.rules = rules
+        shared.withLock { $0 = makeSharedSettings() }
     }
 
     package var openRequests: OpenRequests? { rules.openRequests }
@@ -157,7 +159,10 @@ package final class AccessControl: ServerPart {
         openRequests?.revalidate()
         for error in errors { logger.error("\(error.line); still using the previous version") }
         reloadErrors.withLock { $0 = errors }
+        shared.withLock { $0 = makeSharedSettings() }
     }
+
+    package var sharedSettings: [SharedSetting] { shared.withLock { $0 } }
 
     package var degradations: [Degradation] {
         reloadErrors.withLock { $0 }.map {

@@ -10,6 +10,8 @@ final class OperatorToken: Authenticator {
 
     init(_ token: SecretBytes) { self.token = Mutex(token) }
 
+    var current: SecretBytes { token.withLock { $0 } }
+
     func use(_ token: SecretBytes) { self.token.withLock { $0 = token } }
 
     func matches(_ text: String) -> Bool {

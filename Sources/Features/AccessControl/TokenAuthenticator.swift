@@ -44,6 +44,8 @@ final class TokenAuthenticator: Authenticator {
         warnings = WarningLimiter(now: clock.monotonicMilliseconds)
     }
 
+    var keys: TokenKeys { state.withLock { $0.keys } }
+
     func use(_ keys: TokenKeys) {
         state.withLock { state in
             state.keys = keys

@@ -62,6 +62,8 @@ final class UserDirectory: Sendable {
         self.now = now
     }
 
+    var file: UserFile { state.withLock { $0.users } }
+
     /// Invalidates all cached passwords and sessions, so that every user must authenticate again.
     ///
     /// - Parameter users: The new users, or nil to keep the current ones.

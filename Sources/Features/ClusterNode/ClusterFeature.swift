@@ -1,3 +1,4 @@
+import APISupport
 package import CommandSupport
 package import DNSServer
 package import FeatureAPI
@@ -36,6 +37,12 @@ package struct ClusterFeature: Feature {
         self.gossip = gossip
         server.cluster = gossip
         for part in [gossip, gossip.replicationPart, discards] as [any ServerPart] { server.add(part, .storage) }
+        let comparison = SettingComparison(
+            node: server.context.node, clock: server.clock, logger: server.context.logs.logger("gossip"),
+            settings: { [parts = server.context.parts] in parts.sharedSettings }, peers: gossip.requestPeers)
+        gossip.serve(SettingComparison.topic) { comparison.respond(to: $0) }
+        server.http.status.differingSettings = { comparison.differences }
+        server.add(comparison)
     }
 
     package func start(_ server: Server, _ services: SharedServices) async throws(UserError) {

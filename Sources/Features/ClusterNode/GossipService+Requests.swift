@@ -16,7 +16,11 @@ extension GossipService {
         guard membership.phase == .joined, let members = try? await node.members() else { return [] }
         let others: [Member] = members.filter { $0.name != node.name && PeerTags($0).isRegdns }
         let absent: [String] = absentMembers.withLock { $0.names(now: clock.monotonicMilliseconds()) }
-        return others.map { member in ClusterPeer(name: "\(member.name)") { await self.send($0, $1, to: member) } }
+        let known: [ClusterPeer] = others.map { member in
+            let origin: String? = member.state.isDeadOrLeft ? nil : PeerTags(member).origin
+            return ClusterPeer(name: "\(member.name)", origin: origin) { await self.send($0, $1, to: member) }
+        }
+        return known
             + Set(absent).subtracting(members.map { "\($0.name)" }).map { ClusterPeer(name: $0) { _, _ in .absent } }
     }
 

@@ -21,8 +21,14 @@ package struct ClusterAPI: Sendable {
     private let control: any ClusterControl
     private let counters: HTTPCounters
     private let settings: Settings
+    private let differingSettings: @Sendable () -> [String: [String]]
 
-    package init(control: any ClusterControl, counters: HTTPCounters, settings: Settings = Settings()) {
+    /// - Parameter differingSettings: See `StatusProviders.differingSettings`.
+    package init(
+        control: any ClusterControl, counters: HTTPCounters, settings: Settings = Settings(),
+        differingSettings: @escaping @Sendable () -> [String: [String]] = { [:] }
+    ) {
+        self.differingSettings = differingSettings
         self.control = control
         self.counters = counters
         self.settings = settings
@@ -79,12 +85,14 @@ package struct ClusterAPI: Sendable {
 
     private func members() async throws(APIError) -> HTTPResponse {
         let members = try await callCluster { control throws(ClusterError) in try await control.members() }
+        let differences: [String: [String]] = differingSettings()
         return .json(.ok) { json in
             json.name("members")
             json.beginArray()
             for member in members {
                 json.beginObject()
                 member.write(into: &json)
+                if let names = differences[member.name] { json.member("differing_settings", names) }
                 json.endObject()
             }
             json.endArray()

@@ -2237,6 +2237,10 @@ components:
         self: {type: boolean}
         metadata: {type: object, additionalProperties: {type: string}}
         metadata_hex: {type: string}
+        differing_settings:
+          type: array
+          items: {type: string}
+          description: The settings that must match, but differ from those of the node that responds. Omitted if none do
     Sync:
       type: object
       additionalProperties: false

@@ -139,7 +139,7 @@ package struct OperationsAPI: Sendable {
         var hidden: Set<String> = []
         return providers.degradations().compactMap { degradation in
             let what: String = degradation.what
-            guard degradation.quotesTenantData, registry.limits.hasTenants else { return "\(what): \(degradation.why)" }
+            guard degradation.isForOperators, registry.limits.hasTenants else { return "\(what): \(degradation.why)" }
             return hidden.insert(what).inserted ? "\(what): run 'regdns status' as the operator for details" : nil
         }
     }

@@ -44,7 +44,10 @@ package struct NativeAPIFeature: Feature {
             LookupAPI(explain: ExplainedLookup(explainer: explainer).document).addRoutes(to: &routes)
         }
         OpenAPIHandler().addRoutes(to: &routes)
-        ClusterAPI(control: server.cluster?.control ?? NoCluster(), counters: counters).addRoutes(to: &routes)
+        ClusterAPI(
+            control: server.cluster?.control ?? NoCluster(), counters: counters,
+            differingSettings: server.http.status.differingSettings
+        ).addRoutes(to: &routes)
         server.http.routes = routes
         let metrics: MetricsPort? = try await MetricsPort.start(
             server.plan.http, context: server.context, guards: services.guards, counters: counters, clock: server.clock)

@@ -119,7 +119,7 @@ package struct ExternalStoreService: Service, ServerPart {
         }
         if let problem = status.writeProblem {
             // The store's error can name the key that it refused.
-            list.append(.init(what: "store", why: "writes fail: \(problem)", quotesTenantData: true))
+            list.append(.init(what: "store", why: "writes fail: \(problem)", isForOperators: true))
         }
         if let problem = status.dataLoss { list.append(.init(what: "store", why: problem)) }
         if let problem = tls?.problem { list.append(.init(what: "certificates", why: problem)) }

@@ -37,7 +37,7 @@ package enum PublicKeyParts: Hashable, Sendable {
     case ed25519([UInt8])
 
     /// The key encoded as a SubjectPublicKeyInfo (RFC 5280 §4.1, RFC 3279, RFC 5480, RFC 8410).
-    var der: [UInt8] {
+    package var der: [UInt8] {
         switch self {
         case .rsa(let modulus, let exponent):
             var key = DERWriter(capacity: modulus.count + exponent.count + 32)

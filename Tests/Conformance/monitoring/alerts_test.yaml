@@ -274,6 +274,17 @@ tests:
         eval_time: 12m
         exp_samples: []
 
+  - name: a setting differs, and on another node only briefly
+    interval: 1m
+    input_series:
+      - {series: 'regdns_gossip_setting_differs{job="regdns", instance="a", peer="odd", setting="domain"}', values: 1x15}
+      - {series: 'regdns_gossip_setting_differs{job="regdns", instance="b", peer="odd", setting="domain"}', values: 1x5 stale}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 12m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RegdnsSettingDiffers", alertstate="firing", job="regdns", instance="a", peer="odd", setting="domain", severity="warning"}', value: 1}
+
   - name: the DNS certificate expires
     interval: 1m
     input_series:

@@ -195,7 +195,7 @@ def run(check, folder):
     more = {one for one in seen - EXPECTED if one[0] != "RegdnsDown" and one[1] not in ("lonely", "again", "dead")}
     check("no other alert rings", not more, more)
     known = [row for name in ("well", "lonely", "empty") for row in series(trouble.targets[name])]
-    names(check, known + site_series())
+    names(check, known + site_series() + mismatch_series())
     dashboard(check, prometheus, trouble)
 
 
@@ -212,6 +212,15 @@ def site_series():
                        timeout=60)
     until(lambda: any(name == "regdns_site_failed_over" for name, _, _ in series(east.metrics)), 60)
     return series(east.metrics)
+
+
+def mismatch_series():
+    """Returns the metrics of a node whose peer, odd, has another domain."""
+    gossip = ports(1)[0]
+    usual = Trouble.server("usual", "--gossip", gossip)
+    Trouble.server("odd", "--gossip", "127.0.0.1:0", "--join", gossip, "--domain", "odd.test")
+    until(lambda: any(name == "regdns_gossip_setting_differs" for name, _, _ in series(usual.metrics)), 60)
+    return series(usual.metrics)
 
 
 def names(check, known):

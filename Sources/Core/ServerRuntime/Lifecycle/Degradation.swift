@@ -4,18 +4,18 @@ package struct Degradation: Sendable {
     package var why: String
     /// A stable identifier, for a problem that clients need to recognize.
     package var code: Code?
-    /// Whether `why` can quote a namespace's data, such as a key or a service name, which only operators may then see.
-    package var quotesTenantData: Bool
+    /// Whether only operators may see `why`, for example because it can quote a namespace's keys or service names.
+    package var isForOperators: Bool
 
     package enum Code: String, Sendable {
         /// Health checks have moved away because this node cannot reach their instances.
         case checksMoved = "checks_moved"
     }
 
-    package init(what: String, why: String, code: Code? = nil, quotesTenantData: Bool = false) {
+    package init(what: String, why: String, code: Code? = nil, isForOperators: Bool = false) {
         self.what = what
         self.why = why
         self.code = code
-        self.quotesTenantData = quotesTenantData
+        self.isForOperators = isForOperators
     }
 }

@@ -47,7 +47,7 @@ final class DiscoveryPart: Service, ServerPart {
             let problem = status.problem.isEmpty ? [] : ["\(status.problem); keeping the last known instances"]
             let unread = status.awaitsInitialLoad ? ["no node has read it yet, so missing names get SERVFAIL"] : []
             return (problem + unread + Self.truncated(source.warnings() + status.warnings)).map {
-                Degradation(what: what, why: $0, quotesTenantData: true)
+                Degradation(what: what, why: $0, isForOperators: true)
             }
         }
     }

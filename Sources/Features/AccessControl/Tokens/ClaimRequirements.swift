@@ -2,8 +2,8 @@ import JSON
 
 /// The `iss` and `aud` claims that a token must carry. Values are compared byte for byte (RFC 7519 §2).
 package struct ClaimRequirements: Sendable {
-    private let issuer: String?
-    private let audiences: [String]
+    let issuer: String?
+    let audiences: [String]
 
     /// - Parameters:
     ///   - issuer: the required `iss`; nil accepts any issuer, or none.

@@ -52,6 +52,12 @@ package struct TokenKey: Sendable {
         return nil
     }
 
+    /// The DER encoding of a public key, which is the same for PEM and JWKS. Nil for a shared secret.
+    var publicKeyBytes: [UInt8]? {
+        if case .issuerKey(let key) = material { return key.parts.der }
+        return nil
+    }
+
     func isSignature(_ signature: [UInt8], of message: [UInt8]) -> Bool {
         switch material {
         case .shared(let secret):

@@ -15,7 +15,8 @@ struct MembersCommand: AsyncParsableCommand {
         discussion: CommandHelp.discussion(
             """
             RTT is the round-trip time of the server's last probe of the member. READY is the readiness that the \
-            member reports. A suspect member has stopped responding, and is declared dead unless it responds soon.
+            member reports. A suspect member has stopped responding, and is declared dead unless it responds soon. \
+            DIFFERS IN appears if a setting that must match, such as the JWT secret, differs from the server's.
 
             With --remove, the services that the member registered as a Consul agent are deleted, and each server in \
             --server stops trying to reach it. The member can still rejoin.

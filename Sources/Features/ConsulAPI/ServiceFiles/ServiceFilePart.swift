@@ -148,7 +148,7 @@ package final class ServiceFilePart: Service, ServerPart {
 
     package var degradations: [Degradation] {
         state.withLock { $0.errors }.prefix(Self.reportLimit).map {
-            Degradation(what: "consul-config-dir", why: $0, quotesTenantData: true)
+            Degradation(what: "consul-config-dir", why: $0, isForOperators: true)
         }
     }
 

@@ -17,6 +17,7 @@ struct ClusterPage {
     private static let roundTrip = Column("Round trip", "trip")
     private static let address = Column("Address", "endpoint")
     private static let version = Column("Version", "state")
+    private static let differences = Column("Differs in", "name")
 
     /// The titles of the facts that the tiles do not show, in display order. Any others follow under their own name.
     private static let titles: KeyValuePairs<String, String> = [
@@ -39,7 +40,7 @@ struct ClusterPage {
         if let members {
             let columns: [Column] = [Self.name, Self.state, Self.inSync, Self.roundTrip, Self.address, Self.version]
             let sorted: [JSONValue] = members.sorted { (rank($0), $0.text("name")) < (rank($1), $1.text("name")) }
-            html.table("Members", columns) { html in
+            html.table("Members", columns + (hasDifferences ? [Self.differences] : [])) { html in
                 for member in sorted { row(member, &html) }
             }
         }
@@ -57,6 +58,8 @@ struct ClusterPage {
             html.add(.dl, .class("facts")) { otherFacts(&$0) }
         }
     }
+
+    private var hasDifferences: Bool { members?.contains { !$0.strings("differing_settings").isEmpty } ?? false }
 
     private func fact(_ name: String) -> String? { status.member("facts")?.member(name)?.stringValue }
 
@@ -163,6 +166,9 @@ struct ClusterPage {
                 guard !member.text("version").isEmpty, member.text("version") != status.text("version") else { return }
                 html.add(.span, .class("kind"), text: "differs from this node")
             }
+            guard hasDifferences else { return }
+            let names: [String] = member.strings("differing_settings")
+            html.cell(Self.differences, names.isEmpty ? "–" : names.joined(separator: ", "))
         }
     }
 }

@@ -36,6 +36,11 @@ struct NetworkTable: Sendable {
         numbers.append(number)
     }
 
+    /// The first address of each range whose number differs from that of the range before it.
+    var boundaries: [(start: UInt128, number: Int)] {
+        starts.indices.filter { $0 == 0 || numbers[$0] != numbers[$0 - 1] }.map { (starts[$0], numbers[$0]) }
+    }
+
     /// A copy with its own storage, so that threads do not contend on its reference counts.
     var copy: NetworkTable {
         var table: NetworkTable = self

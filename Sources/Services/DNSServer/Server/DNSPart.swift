@@ -14,6 +14,7 @@ package final class DNSPart: Service, ServerPart {
         /// The bound addresses, with the actual port numbers.
         var addresses: [String] = []
         var waitBeforeServing: @Sendable () async -> Void = {}
+        var sharedSettings: [SharedSetting] = []
     }
 
     /// The two inputs of the view's configuration, which change independently.
@@ -74,6 +75,7 @@ package final class DNSPart: Service, ServerPart {
         listen = configuration.listen
         self.forwarding = forwarding
         connectionLimiter = context.connectionLimiter
+        state.withLock { $0.sharedSettings = configuration.sharedSettings }
     }
 
     package var view: DNSView { server.view }
@@ -130,6 +132,7 @@ package final class DNSPart: Service, ServerPart {
     package var degradations: [Degradation] {
         server.lostSockets.map { .init(what: "dns", why: "\($0)") }
     }
+    package var sharedSettings: [SharedSetting] { state.withLock { $0.sharedSettings } }
 
     package func prepare(_ change: SettingChange) throws(UserError) -> SettingChange.Step? {
         let changesResponses = change.concerns(
@@ -139,8 +142,10 @@ package final class DNSPart: Service, ServerPart {
             LocalitySettings.network.spec)
         let (recursion, changesRecursion) = try forwarding.recursion(after: change)
         guard changesResponses || changesRecursion else { return nil }
-        let view = try DNSConfiguration(change.values).viewConfiguration(recursion: recursion)
+        let configuration = try DNSConfiguration(change.values)
+        let view = configuration.viewConfiguration(recursion: recursion)
         return { [self] in
+            state.withLock { $0.sharedSettings = configuration.sharedSettings }
             viewInputs.withLock { inputs in
                 inputs.settings = view
                 server.use(inputs.combined, allowRecursion: recursion.clients)

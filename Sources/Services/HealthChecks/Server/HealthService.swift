@@ -174,7 +174,7 @@ package final class HealthService: Service, ServerPart {
         let moved: String = "cannot connect to instances that other nodes reach (\(count)); their checks have moved"
         return [
             statistics.writeProblem.map {
-                Degradation(what: "health checks", why: "cannot store results: \($0)", quotesTenantData: true)
+                Degradation(what: "health checks", why: "cannot store results: \($0)", isForOperators: true)
             },
             count == 0 ? nil : Degradation(what: "health checks", why: moved, code: .checksMoved),
         ].compactMap { $0 }
