@@ -378,8 +378,8 @@ let testTargets: [Target] = [
     tests(
         "AccessControlTests",
         [
-            "APISupport", "AccessControl", "Cryptography", "DNSWire", "HTTPServer", "RegdnsTestKit", "RegistryStore",
-            "Logging",
+            "APISupport", "AccessControl", "Cryptography", "DNSWire", "HTTPServer", "Metrics", "RegdnsTestKit",
+            "RegistryStore", "ServerRuntime", "Settings", "Logging",
         ]),
     tests(
         "BackupTests",
@@ -396,7 +396,10 @@ let testTargets: [Target] = [
         ]),
     tests(
         "ClusterNodeTests",
-        ["ClusterNode", "Cryptography", "FeatureAPI", "Metrics", "RegistryStore", "ServerRuntime", "Settings", "Logging"]),
+        [
+            "ClusterNode", "Cryptography", "FeatureAPI", "Metrics", "RegistryStore", "ServerRuntime", "Settings",
+            "Logging",
+        ]),
     tests(
         "ConsulAPITests",
         [

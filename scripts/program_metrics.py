@@ -100,7 +100,8 @@ class Servers(contextlib.ExitStack):
         for arguments in ("token --out secret", "tsig --out tsig", "dnssec --out dnssec"):
             self.run(f"keygen {arguments}")
         openssl = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=regdns"
-        command = f"{openssl} -keyout key.pem -out cert.pem".split()
+        # Some metrics describe only a certificate that expires soon.
+        command = f"{openssl} -days 10 -keyout key.pem -out cert.pem".split()
         subprocess.run(command, cwd=self.directory, check=True, capture_output=True, timeout=TIMEOUT)
 
 

@@ -52,7 +52,7 @@ METRIC_SECTIONS = {
 # have a sample for each possible value.
 OPEN_LABELS = """
     code compiler file method namespace node operation secondary server service version zone
-    regdns_catalog_:source regdns_site_:peer regdns_etcd_handshakes_failed_total:event
+    regdns_catalog_:source regdns_credentials_end_:kind regdns_site_:peer regdns_etcd_handshakes_failed_total:event
     regdns_gossip_setting_:peer regdns_gossip_setting_:setting
 """.split()
 

@@ -322,13 +322,27 @@ groups:
         expr: >-
           regdns_tls_certificate_end_timestamp_seconds - time() < 14 * 86400
           or regdns_dns_tls_certificate_end_timestamp_seconds - time() < 14 * 86400
+          or ignoring (kind) regdns_credentials_end_timestamp_seconds{kind=~"certificate|ca"} - time()
         labels: {severity: warning}
         annotations:
-          summary: The TLS certificate on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}
+          summary: A TLS certificate on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}
           description: >-
-            The `--tls-cert` or `--dns-tls-cert` certificate expires within 14 days. Replace the certificate and key
-            files. regdns reloads them automatically.
+            A certificate or a CA that the node has loaded expires within 14 days. `regdns status` names the file.
+            Replace it, or remove the CA from its bundle. regdns reloads the files of its listeners automatically, and
+            the others on SIGHUP.
           runbook: docs/reference/alerts.md#regdnscertificateends
+
+      - alert: RegdnsTokenEnds
+        expr: regdns_credentials_expiring{kind=~"site_token|client_token"} > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A token that is in use on {{ $labels.instance }} expires soon
+          description: >-
+            The token of a client or of a link between sites is in the last tenth of its lifetime. When it expires, the
+            client's instances expire too, or the link closes. `regdns status` names the token's subject or file. Issue
+            a new token with `regdns token`, and write it to the client's token file.
+          runbook: docs/reference/alerts.md#regdnstokenends
 
       - alert: RegdnsZoneSignaturesExpiring
         expr: regdns_zone_signature_end_timestamp_seconds - time() < 3 * 86400

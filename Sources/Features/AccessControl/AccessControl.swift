@@ -30,6 +30,8 @@ package final class AccessControl: ServerPart {
     /// The errors from the last reload, one for each file whose previous version is still in use.
     private let reloadErrors = Mutex<[UserError]>([])
     private let shared = Mutex<[SharedSetting]>([])
+    /// Collected once a second, so that status requests do not go through all open requests.
+    private let expiringTokens = Mutex<[ExpiringCredential]>([])
 
     package init(_ configuration: AccessConfiguration, clock: RegistryClock, logger: Logger) throws(UserError) {
         self.configuration = configuration
@@ -118,8 +120,15 @@ package final class AccessControl: ServerPart {
     // MARK: ServerPart
 
     package var service: (any Service)? {
-        tokens == nil ? nil : openRequests.map { TokenExpiry(requests: $0, clock: clock) }
+        guard let tokens, let openRequests else { return nil }
+        return TokenExpiry(clock: clock) { [self] in
+            openRequests.endExpired()
+            let inUse: [ExpiringCredential] = Array(Set(tokens.expiringTokens() + openRequests.expiringTokens()))
+            expiringTokens.withLock { $0 = inUse }
+        }
     }
+
+    package var credentials: [ExpiringCredential] { expiringTokens.withLock { $0 } }
 
     package func prepare(_ change: SettingChange) throws(UserError) -> SettingChange.Step? {
         let rateChanged = change.concerns(AccessSettings.namespaceRate.spec)
@@ -194,15 +203,15 @@ package final class AccessControl: ServerPart {
     }
 }
 
-/// Ends the requests of expired tokens at the start of each second. Polling also notices a step of the clock.
+/// Checks the tokens in use for their expiry at the start of each second. Polling also notices a step of the clock.
 private struct TokenExpiry: Service {
-    let requests: OpenRequests
     let clock: RegistryClock
+    let check: @Sendable () -> Void
 
     func run() async {
         await cancelWhenGracefulShutdown {
             while (try? await Task.sleep(for: .milliseconds(1_000 - clock.unixMilliseconds() % 1_000))) != nil {
-                requests.endExpired()
+                check()
             }
         }
     }

@@ -3,6 +3,8 @@ import HTTPServer
 import Logging
 import Metrics
 import RegistryStore
+import ServerRuntime
+import Settings
 import Synchronization
 
 /// Implements the `jwt` authentication mode, in which a signed token names its namespace.
@@ -11,6 +13,8 @@ final class TokenAuthenticator: Authenticator {
     private struct Verified: Sendable {
         let identity: Identity
         let candidate: RevocationList.Candidate
+        /// Nil if the token never expires.
+        let token: ExpiringTokens.Token?
     }
 
     private struct State {
@@ -23,6 +27,7 @@ final class TokenAuthenticator: Authenticator {
     }
 
     private let state: Mutex<State>
+    private let expiring = Mutex(ExpiringTokens())
     private let requirements: ClaimRequirements
     private let allowsPrefix: Bool
     private let revocations: RevocationList
@@ -57,7 +62,23 @@ final class TokenAuthenticator: Authenticator {
     func metrics() -> [MetricFamily] {
         let (cache, refused) = state.withLock { ($0.cache.counts, $0.refused) }
         return cache.families() + [.counter("regdns_tokens_refused_total", "Requests with a rejected JWT.", refused)]
-            + withSeenSubjects { $0.metrics }
+            + withSeenSubjects { $0.metrics } + [
+                .counter(
+                    "regdns_tokens_expiring_untracked_total",
+                    "Requests whose token expires soon, but did not fit in the list of such tokens.",
+                    expiring.withLock { $0.untracked })
+            ]
+    }
+
+    /// Returns the tokens that expire soon and were used recently, and forgets the others.
+    func expiringTokens() -> [ExpiringCredential] {
+        expiring.withLock { $0.inUse(now: Int64(now), isRevoked: revocations.covers) }
+    }
+
+    /// Costs one comparison until the token is in the last tenth of its lifetime.
+    private func recordUse(of verified: Verified, at now: Double) {
+        guard let token = verified.token, now >= Double(token.lifetime.noticeStart) else { return }
+        expiring.withLock { $0.recordUse(of: token, by: verified.identity, verified.candidate, now: Int64(now)) }
     }
 
     func withSeenSubjects<Value: Sendable>(_ body: (inout SeenSubjects) -> Value) -> Value {
@@ -107,7 +128,9 @@ final class TokenAuthenticator: Authenticator {
             !revocations.covers(verified.candidate)
         else { return nil }
         return { [self] in
+            let now: Double = now
             guard now < expiry, revocations.generation == checkedAt else { return false }
+            recordUse(of: verified, at: now)
             return state.withLock { state in
                 guard state.generation == generation else { return false }
                 state.cache.countHit()
@@ -119,7 +142,7 @@ final class TokenAuthenticator: Authenticator {
     /// Returns the validity of a token that was just accepted, or nil if it is not in the cache.
     func validity(of token: String) -> CredentialValidity? {
         guard let (verified, expiry, generation) = cached(token) else { return nil }
-        return CredentialValidity(expiry: expiry) { [self] in
+        return CredentialValidity(expiry: expiry, token: verified.token?.credential(of: verified.identity)) { [self] in
             guard now < expiry, !revocations.covers(verified.candidate) else { return false }
             if state.withLock({ $0.generation == generation }) { return true }
             return check(token).isTenant
@@ -162,6 +185,7 @@ final class TokenAuthenticator: Authenticator {
         let verified: Verified =
             if let cached { cached } else { try verify(withoutPrefix(token), cachingAs: hash, at: now) }
         guard !revocations.covers(verified.candidate) else { throw .revoked(subject: verified.identity.subject) }
+        recordUse(of: verified, at: now)
         return verified.identity
     }
 
@@ -171,7 +195,14 @@ final class TokenAuthenticator: Authenticator {
         // Verify the signature outside the lock, so that other requests are not blocked.
         let claims: TokenKeys.Claims = try keys.claims(of: token, at: now, requiring: requirements)
         let identity = Identity(in: Namespace(claims.namespace), subject: claims.origin.subject, scope: claims.scope)
-        let verified = Verified(identity: identity, candidate: RevocationList.Candidate(claims))
+        let start: Double = claims.origin.issued.map { Double($0) / 1_000 } ?? claims.notBefore ?? now
+        let lifetime: TokenLifetime? = claims.expiry.map { TokenLifetime(start: start, expiry: $0) }
+        let verified = Verified(
+            identity: identity, candidate: RevocationList.Candidate(claims),
+            token: lifetime.map { ExpiringTokens.Token(identity, lifetime: $0) })
+        if !revocations.covers(verified.candidate) {
+            expiring.withLock { $0.replace(tokenOf: identity, byOneUntil: lifetime?.expiry ?? .max) }
+        }
         state.withLock { state in
             if let subject = claims.origin.subject { state.subjects.insert(subject, in: Namespace(claims.namespace)) }
             if state.generation == generation { state.cache.insert(verified, until: claims.expiry, of: hash) }

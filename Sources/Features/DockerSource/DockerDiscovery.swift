@@ -39,6 +39,7 @@ package struct DockerDiscovery: DiscoverySource {
         let catalog = DockerFeed(configuration.served(at: context.address), clock: context.clock, checks: checks)
         var source = RunningSource(follower: context.makeFollower(catalog, rules), location: "\(configuration.origin)")
         source.reload = { [logger = context.logger] in configuration.tls?.reload(logger) }
+        source.credentials = { configuration.tls?.credentials ?? [] }
         source.metrics = {
             [
                 .gauge("regdns_catalog_checks", "Container health checks run by this node.", checks.count)

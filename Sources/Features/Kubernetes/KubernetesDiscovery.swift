@@ -29,8 +29,10 @@ package struct KubernetesDiscovery: DiscoverySource {
             view.setKubernetesService($0.name, namespace: $0.namespace, exists: $1)
         }
         let initialLoad = context.beginInitialLoad(of: configuration.scope)
-        return RunningSource(
+        var source = RunningSource(
             follower: context.makeFollower(catalog, rules, initialLoad: initialLoad),
             location: configuration.access.description)
+        source.credentials = { [access = configuration.access] in access.certificates }
+        return source
     }
 }

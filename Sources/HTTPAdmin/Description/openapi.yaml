@@ -2132,6 +2132,17 @@ components:
         warnings: {type: array, items: {type: string}, description: 'Settings that are risky or have no effect'}
         upstreams: {type: array, items: {$ref: '#/components/schemas/Upstream'}}
         peer_sites: {type: array, items: {$ref: '#/components/schemas/PeerSite'}}
+        expiring_credentials: {type: array, items: {$ref: '#/components/schemas/ExpiringCredential'}}
+    ExpiringCredential:
+      type: object
+      description: A certificate or a token that expires soon or has expired. The status has up to 20 of each kind
+      additionalProperties: false
+      required: [kind, expires, short_lived, message]
+      properties:
+        kind: {enum: [certificate, ca, site_token, client_token]}
+        expires: {type: string, description: RFC 3339 time}
+        short_lived: {type: boolean, description: 'True for a token that is expected to be replaced routinely, and raises no alert'}
+        message: {type: string}
     PeerSite:
       type: object
       description: A site that this node follows

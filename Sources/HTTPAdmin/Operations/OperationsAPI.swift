@@ -196,6 +196,8 @@ package struct OperationsAPI: Sendable {
             json.endArray()
             let sites: [JSONValue] = providers.peerSites()
             if !sites.isEmpty { json.member("peer_sites", json: .array(sites)) }
+            let credentials: [JSONValue] = providers.expiringCredentials()
+            if !credentials.isEmpty { json.member("expiring_credentials", json: .array(credentials)) }
         }
     }
 

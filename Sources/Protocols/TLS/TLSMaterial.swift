@@ -40,6 +40,11 @@ extension TLSMaterial {
         get throws(TLSMaterialError) { try readCertificate()?.map(\.expiry).min() }
     }
 
+    /// The common name and the expiry time in Unix seconds of each CA in `authorities`.
+    package var authorityExpiries: [(name: String?, expiry: Int64)] {
+        get throws(TLSMaterialError) { try readAuthorities()?.map { ($0.names.commonName, $0.expiry) } ?? [] }
+    }
+
     /// Parses the local certificate chain, leaf first.
     func readCertificate() throws(TLSMaterialError) -> [Certificate]? { try Self.read(certificate, .certificate) }
 

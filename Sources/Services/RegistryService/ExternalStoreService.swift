@@ -126,6 +126,7 @@ package struct ExternalStoreService: Service, ServerPart {
         return list
     }
 
+    package var credentials: [ExpiringCredential] { tls?.credentials ?? [] }
     package var statusWarnings: [String] { store.status.warning.map { [$0] } ?? [] }
 
     package func metrics() -> [MetricFamily] {

@@ -124,6 +124,11 @@ struct Composition: Sendable {
         server.add(context.missingAddresses, .runtime)
         server.add(manager.isPresent ? ServiceManagerReporter(manager: manager, parts: parts) : nil, .runtime)
         server.add(activeSettings, .runtime)
+        let credentials = CredentialReport(
+            credentials: { [parts] in parts.credentials }, now: { [clock] in clock.unixMilliseconds() / 1_000 },
+            logger: logs.logger("main"))
+        server.http.status.expiringCredentials = { credentials.summaries }
+        server.add(credentials)
         server.add(RegistrySettingsPart(registry: registry, leases: server.leases), .runtime)
         let (domains, logger) = (plan.dns.tenants.defaultTenant.domains, logs.logger("store"))
         server.add(RegistryReport(registry, store: plan.store.rawValue, domains: domains, logger: logger))

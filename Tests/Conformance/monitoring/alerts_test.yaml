@@ -285,6 +285,30 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="RegdnsSettingDiffers", alertstate="firing", job="regdns", instance="a", peer="odd", setting="domain", severity="warning"}', value: 1}
 
+  - name: a listener's certificate raises one alert, and so does any other certificate
+    interval: 1m
+    input_series:
+      - {series: 'regdns_tls_certificate_end_timestamp_seconds{job="regdns", instance="a"}', values: 864000x5}
+      - {series: 'regdns_credentials_end_timestamp_seconds{job="regdns", instance="a", kind="certificate"}', values: 864000x5}
+      - {series: 'regdns_credentials_end_timestamp_seconds{job="regdns", instance="b", kind="certificate"}', values: 864000x5}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 3m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RegdnsCertificateEnds", alertstate="firing", job="regdns", instance="a", severity="warning"}', value: 1}
+          - {labels: 'ALERTS{alertname="RegdnsCertificateEnds", alertstate="firing", job="regdns", instance="b", kind="certificate", severity="warning"}', value: 1}
+
+  - name: a site's token expires soon, and a client has replaced its own
+    interval: 1m
+    input_series:
+      - {series: 'regdns_credentials_expiring{job="regdns", instance="a", kind="site_token"}', values: 1x20}
+      - {series: 'regdns_credentials_expiring{job="regdns", instance="a", kind="client_token"}', values: 1x5 0x15}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 17m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RegdnsTokenEnds", alertstate="firing", job="regdns", instance="a", kind="site_token", severity="warning"}', value: 1}
+
   - name: the DNS certificate expires
     interval: 1m
     input_series:

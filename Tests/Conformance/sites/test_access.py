@@ -2,8 +2,10 @@
 
 import os
 import subprocess
+from pathlib import Path
 
 from changes.support import run
+from expiring import DAY, expiring, redated
 from linked import SiteTest, peer
 from resolver import support
 from servers import wait_for
@@ -42,6 +44,22 @@ class Access(SiteTest):
         wait_for(lambda: "status 401" in peer(east).get("problem", ""), "east is rejected")
         file.write_text(bare(headers("default", "--site-peer")))
         wait_for(lambda: peer(east)["state"] == "connected", "east connects again")
+
+    def test_both_sites_report_a_token_that_expires_soon_until_it_is_replaced(self):
+        west, headers = self.tenants("--site", "west")
+        token, file = bare(headers("default", "--site-peer", "--subject", "east")), self.directory() / "token"
+        secret = Path(west.flags[west.flags.index("--jwt-secret-file") + 1]).read_bytes()
+        # The last tenth begins while the link is open.
+        file.write_text(redated(token, secret, 360 * DAY, 36 * DAY + 4))
+        east = self.site("east", "--peer-site", f"west=http://{west.http}", "--peer-site-token-file", file)
+        names = f"the token for site west in {file}", "a peer site's token of 'east' in namespace 'default'"
+        for node, name in zip((east, west), names, strict=True):
+            wait_for(lambda node=node, name=name: expiring(node) == [("site_token", name)], name)
+            self.assertEqual(node.metric('regdns_credentials_expiring{kind="site_token"}'), 1)
+        file.write_text(redated(token, secret, 360 * DAY, 360 * DAY))
+        wait_for(lambda: expiring(east) == expiring(west) == [], "the link uses the new token")
+        self.assertEqual(peer(east)["state"], "connected")
+        self.assertNotIn("cannot follow", east.log())
 
     def test_tls(self):
         authority, certificate, key = support.ResolverTest.certificate(self)

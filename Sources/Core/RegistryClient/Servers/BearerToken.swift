@@ -15,7 +15,15 @@ package final class BearerToken: Sendable {
         self.renewer = renewer
     }
 
-    var current: String? { text.withLock { $0 } }
+    package var current: String? { text.withLock { $0 } }
+
+    /// Renews the token before a server has rejected it, if `isBetter` accepts the new one. A failure changes nothing,
+    /// and is reported if it happens again after a rejection.
+    package func renewEarly(if isBetter: (String) -> Bool) async {
+        let old: String? = current
+        guard let renewed = try? await renewer?(), ServerLink.isToken(renewed), isBetter(renewed) else { return }
+        text.withLock { if $0 == old { $0 = renewed } }
+    }
 
     /// Returns whether there is another token to try. Requests that were rejected together share one renewal.
     ///

@@ -26,6 +26,8 @@ package protocol ServerPart: Sendable {
     var degradations: [Degradation] { get }
     /// Likely mistakes in the settings that show only while the server runs. Unlike degradations, they raise no alert.
     var statusWarnings: [String] { get }
+    /// The certificates and tokens that the part depends on. `CredentialReport` reports those that expire soon.
+    var credentials: [ExpiringCredential] { get }
     /// The part's settings that must be the same on all nodes, as they are in effect now.
     var sharedSettings: [SharedSetting] { get }
     /// Returns the part's metrics for `/metrics`.
@@ -56,6 +58,7 @@ extension ServerPart {
     package var statistics: [(name: String, value: Double)] { [] }
     package var degradations: [Degradation] { [] }
     package var statusWarnings: [String] { [] }
+    package var credentials: [ExpiringCredential] { [] }
     package var sharedSettings: [SharedSetting] { [] }
     package func metrics() -> [MetricFamily] { [] }
     package func prepare(_ change: SettingChange) throws(UserError) -> SettingChange.Step? { nil }

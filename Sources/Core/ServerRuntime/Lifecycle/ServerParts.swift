@@ -139,6 +139,7 @@ package final class ServerParts: Sendable {
 
     package var degradations: [Degradation] { all.flatMap(\.degradations) }
     package var statusWarnings: [String] { all.flatMap(\.statusWarnings) }
+    package var credentials: [ExpiringCredential] { all.flatMap(\.credentials) }
     package var sharedSettings: [SharedSetting] { all.flatMap(\.sharedSettings) }
 
     package func metrics() -> [MetricFamily] {

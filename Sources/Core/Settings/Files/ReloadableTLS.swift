@@ -15,8 +15,8 @@ extension ServerTLS: RenewableTLS {}
 package final class ReloadableTLS<Configuration: RenewableTLS>: Sendable {
     private struct State {
         var watched: WatchedFiles
-        /// The current certificate's expiry time in Unix seconds, or nil if there is no certificate.
-        var expiry: Int64?
+        /// The current certificate and CAs.
+        var credentials: [ExpiringCredential]
         /// Nil unless the node issues its own certificate.
         var issued: IssuedCertificate?
         /// The error from the last reload.
@@ -42,7 +42,7 @@ package final class ReloadableTLS<Configuration: RenewableTLS>: Sendable {
         let (material, issued) = try files.load(&watched)
         do {
             side = try make(material)
-            state = Mutex(State(watched: watched, expiry: try material.certificateExpiry, issued: issued))
+            state = Mutex(State(watched: watched, credentials: try files.credentials(in: material), issued: issued))
         } catch {
             throw files.error(error)
         }
@@ -51,7 +51,10 @@ package final class ReloadableTLS<Configuration: RenewableTLS>: Sendable {
     /// The error from the last reload, or nil if it succeeded.
     package var problem: String? { state.withLock { $0.problem?.summary } }
 
-    package var certificateExpiry: Int64? { state.withLock { $0.expiry } }
+    /// The certificate and the CAs that are in use.
+    package var credentials: [ExpiringCredential] { state.withLock { $0.credentials } }
+    /// In Unix seconds, or nil if there is no certificate.
+    package var certificateExpiry: Int64? { credentials.first { $0.kind == .certificate }?.expiry }
 
     /// Returns `side` for a new connection. It first renews a certificate that is due, so that no handshake fails after
     /// the clock has jumped or the machine was suspended.
@@ -77,8 +80,8 @@ package final class ReloadableTLS<Configuration: RenewableTLS>: Sendable {
         var watched = WatchedFiles()
         do throws(UserError) {
             let (material, issued) = try files.load(&watched)
-            let expiry: Int64? = try use(material)
-            state.withLock { $0 = State(watched: watched, expiry: expiry, issued: issued) }
+            let credentials: [ExpiringCredential] = try use(material)
+            state.withLock { $0 = State(watched: watched, credentials: credentials, issued: issued) }
             logger.notice("reloaded TLS certificates for \(purpose)")
         } catch {
             let isNew = state.withLock { state in
@@ -99,21 +102,21 @@ package final class ReloadableTLS<Configuration: RenewableTLS>: Sendable {
             let wanted: CertificateNames = names ?? old.names
             guard old.isDue(at: now) || wanted != old.names else { return nil }
             // The same CA has signed before, so only a lack of memory can fail here. The next call tries again.
-            guard let new = try? old.renewed(names: wanted, now: now), let expiry = try? use(new.material) else {
+            guard let new = try? old.renewed(names: wanted, now: now), let credentials = try? use(new.material) else {
                 return nil
             }
             state.issued = new
-            state.expiry = expiry
+            state.credentials = credentials
             return new
         }
         if let renewed { logger.notice("renewed the TLS certificate for \(purpose): \(renewed.names)") }
     }
 
-    /// Applies the certificates. Returns the expiry time in Unix seconds, if there is a certificate.
-    private func use(_ material: TLSMaterial) throws(UserError) -> Int64? {
+    /// Applies the certificates, and returns their expiry times.
+    private func use(_ material: TLSMaterial) throws(UserError) -> [ExpiringCredential] {
         do {
             try side.renew(material)
-            return try material.certificateExpiry
+            return try files.credentials(in: material)
         } catch {
             throw files.error(error)
         }

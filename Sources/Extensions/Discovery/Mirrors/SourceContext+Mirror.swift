@@ -10,6 +10,7 @@ extension SourceContext {
             source: name, node: node, scope: .shared(addresses.name), lease: Self.mirrorLeaseMilliseconds)
         var source = RunningSource(follower: makeFollower(catalog, rules), location: addresses.originsText)
         source.reload = { [logger] in addresses.tls?.reload(logger) }
+        source.credentials = { addresses.tls?.credentials ?? [] }
         return source
     }
 }

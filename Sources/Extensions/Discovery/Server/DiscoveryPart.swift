@@ -3,6 +3,7 @@ import Metrics
 import RegistryStore
 import ServerRuntime
 import ServiceLifecycle
+import Settings
 import Synchronization
 
 /// Runs all sources, which discover services that do not register themselves.
@@ -51,6 +52,8 @@ final class DiscoveryPart: Service, ServerPart {
             }
         }
     }
+
+    var credentials: [ExpiringCredential] { sources.flatMap { $0.credentials() } }
 
     /// The status of each source, for `/api/v1/sources`.
     var summaries: [SourceSummary] {

@@ -21,6 +21,8 @@ package struct TokenKeys: Sendable {
         package let namespace: String
         /// The expiry time in seconds since 1970, or nil if the token never expires.
         package let expiry: Double?
+        /// The `nbf` claim, in seconds since 1970.
+        package let notBefore: Double?
         /// Nil if the token has full access to its namespace.
         package var scope: TokenScope?
         package let origin: TokenOrigin
@@ -40,13 +42,14 @@ package struct TokenKeys: Sendable {
         try verifySignature(of: token)
         let expiry = try Self.date("exp", token.claims)
         if let expiry, now >= expiry { throw .expired(now - expiry) }
-        if let start = try Self.date("nbf", token.claims), now < start { throw .notYetValid(start - now) }
+        let start = try Self.date("nbf", token.claims)
+        if let start, now < start { throw .notYetValid(start - now) }
         try requirements.check(token.claims)
         guard let namespace = token.claims["namespace"]?.stringValue, !namespace.isEmpty else {
             throw .claim("namespace", expected: "a non-empty string")
         }
         return Claims(
-            namespace: namespace, expiry: expiry, scope: try ScopeClaim.scope(of: token),
+            namespace: namespace, expiry: expiry, notBefore: start, scope: try ScopeClaim.scope(of: token),
             origin: TokenOrigin(token.claims), hash: token.hash)
     }
 

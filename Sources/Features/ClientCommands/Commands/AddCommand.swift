@@ -65,6 +65,8 @@ struct AddCommand: AsyncParsableCommand {
         let signals = await UnixSignalsSequence(trapping: .sigint, .sigterm)
         let registration = try await api.call { client throws(RegdnsError) in try await client.register(instance) }
         report(registration.grant, of: instance)
+        let watcher: Task<Void, Never> = TokenWatcher.start(api)
+        defer { watcher.cancel() }
         // The registration sends heartbeats in the background, so just wait for a signal.
         for await _ in signals { break }
         try await registration.deregisterRetrying()

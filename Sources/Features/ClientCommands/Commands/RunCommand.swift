@@ -3,6 +3,7 @@ import Basics
 import CommandSupport
 import Glibc
 import RegistryClient
+import ServerRuntime
 import Settings
 import UnixSignals
 
@@ -85,8 +86,12 @@ struct RunCommand: AsyncParsableCommand {
         }
         // Created before the client, whose connections the program must not inherit.
         let launcher = ProgramLauncher(argumentCount: command.count)
+        let api: APIClient = try client.api()
+        // A closed standard error must not end this process, and the watcher may be the first to write to it.
+        ProcessLimits.ignoreBrokenPipes()
+        _ = TokenWatcher.start(api)
         var supervisor = ProgramSupervisor(
-            launcher: launcher, instance: instance, client: try client.api().http.client, namespace: client.namespace,
+            launcher: launcher, instance: instance, client: api.http.client, namespace: client.namespace,
             stopSignal: stopSignal, stopTimeout: stopTimeout)
         Glibc.exit(await supervisor.run())
     }

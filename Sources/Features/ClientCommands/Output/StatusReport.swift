@@ -18,7 +18,7 @@ enum StatusReport {
         return fields.flatMap { name, value -> [[String]] in
             let path = prefix.isEmpty ? name : "\(prefix).\(name)"
             if case .object = value { return rows(value, prefix: path, depth: depth - 1) }
-            if ["upstreams", "peer_sites"].contains(path), case .array(let items) = value {
+            if ["upstreams", "peer_sites", "expiring_credentials"].contains(path), case .array(let items) = value {
                 return items.enumerated().flatMap { rows($1, prefix: "\(path).\($0)", depth: depth - 1) }
             }
             return [[path, text(value)]]
@@ -43,6 +43,7 @@ enum StatusReport {
         let (summary, tone) = persistence(status)
         let summaryLines = TextWidth.wrapped(summary, to: screen.columns ?? .max).map { screen.show($0, tone) }
         var lines = [headline(status, on: screen)] + summaryLines + problems(status, on: screen)
+        lines += shortLivedTokens(status)
         for (title, name) in [("Configuration", "facts"), ("Registry", "counts"), ("Traffic", "figures")] {
             guard case .object(let all)? = status.member(name) else { continue }
             let rows = all.filter { $0.1 != .null }.map { (label: label($0.0), value: displayText($0.1, of: $0.0)) }
@@ -133,6 +134,12 @@ enum StatusReport {
         }
         let warnings = texts(status, "warnings").map { "warning: \($0)" }
         return degraded.map { screen.show(PlainText.oneLine($0), .suspect) } + warnings.map(PlainText.oneLine)
+    }
+
+    /// Returns a line for each of the first short-lived tokens that expire soon. Other credentials are problems.
+    private static func shortLivedTokens(_ status: JSONValue) -> [String] {
+        let tokens = status.elements("expiring_credentials").filter { $0.member("short_lived")?.boolValue == true }
+        return tokens.prefix(3).map { PlainText.oneLine("short-lived: \($0.text("message"))") }
     }
 
     private static func texts(_ status: JSONValue, _ name: String) -> [String] {

@@ -26,7 +26,7 @@ package struct ForwardingConfiguration: Sendable {
     /// The servers of each forward zone.
     let zones: [OwnerName: [UpstreamAddress]]
     /// The CAs for TLS and HTTPS upstreams, read from `--forward-ca` when the settings were loaded.
-    let trust: UpstreamTrust
+    let trust: Trust
     /// The order in which upstreams are tried. If nil, the resolv.conf file decides, or else it is by latency.
     let policy: ForwardPolicy?
     /// The client networks whose queries are forwarded.
@@ -124,15 +124,19 @@ package struct ForwardingConfiguration: Sendable {
         try UpstreamProvider.check(self)
     }
 
-    /// Reads `--forward-ca` again.
-    func readTrust() throws(UserError) -> UpstreamTrust { try Self.readTrust(caBundle) }
+    /// The CAs of `--forward-ca`, and their expiry times.
+    typealias Trust = (authorities: UpstreamTrust, credentials: [ExpiringCredential])
 
-    private static func readTrust(_ file: CertificateFiles.File?) throws(UserError) -> UpstreamTrust {
+    /// Reads `--forward-ca` again.
+    func readTrust() throws(UserError) -> Trust { try Self.readTrust(caBundle) }
+
+    private static func readTrust(_ file: CertificateFiles.File?) throws(UserError) -> Trust {
         let files = try CertificateFiles(authorities: file, certificate: nil, key: nil, flags: ("", ""))
         var watched = WatchedFiles()
-        guard let bundle = try files.read(&watched).authorities else { return .system }
+        let material: TLSMaterial = try files.read(&watched)
+        guard let bundle = material.authorities else { return (.system, []) }
         do {
-            return try UpstreamTrust(caBundle: bundle)
+            return (try UpstreamTrust(caBundle: bundle), try files.credentials(in: material))
         } catch {
             throw files.error(error)
         }

@@ -160,6 +160,7 @@ package struct ForwardingPart: Service, ServerPart, ForwardingProvider {
         return ([provider.degradation].compactMap { $0 } + loops + failures).map { .init(what: "forwarding", why: $0) }
     }
 
+    package var credentials: [ExpiringCredential] { provider.credentials }
     package var statusWarnings: [String] { forwarder.refusedNeighbors.warnings + rotation.warnings }
 
     package func metrics() -> [MetricFamily] {

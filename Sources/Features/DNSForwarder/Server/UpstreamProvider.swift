@@ -21,6 +21,7 @@ final class UpstreamProvider: Sendable {
         /// Why the file could not be read.
         var problem: UserError?
         var configuration: ForwardingConfiguration
+        var credentials: [ExpiringCredential] = []
     }
 
     private static let pollInterval: Duration = .seconds(2)
@@ -34,7 +35,15 @@ final class UpstreamProvider: Sendable {
         state = Mutex(State(configuration: configuration))
         self.forwarder = forwarder
         self.logger = logger
-        forwarder.connections.replaceTrust(configuration.trust)
+        use(configuration.trust)
+    }
+
+    /// The CAs of `--forward-ca`.
+    var credentials: [ExpiringCredential] { state.withLock { $0.credentials } }
+
+    private func use(_ trust: ForwardingConfiguration.Trust) {
+        forwarder.connections.replaceTrust(trust.authorities)
+        state.withLock { $0.credentials = trust.credentials }
     }
 
     /// Reloads the file periodically until the task is cancelled.
@@ -50,7 +59,7 @@ final class UpstreamProvider: Sendable {
         _ = try Self.readUpstreams(configuration)
         return {
             self.state.withLock { $0.configuration = configuration }
-            self.forwarder.connections.replaceTrust(configuration.trust)
+            self.use(configuration.trust)
             self.reload(acceptsEmptyFile: true)
         }
     }
@@ -58,7 +67,7 @@ final class UpstreamProvider: Sendable {
     /// Reads the CA bundle again. An invalid one is logged and changes nothing.
     func reloadTrust() {
         do {
-            forwarder.connections.replaceTrust(try state.withLock { $0.configuration }.readTrust())
+            use(try state.withLock { $0.configuration }.readTrust())
         } catch {
             logger.error("\(error.summary); keeping the current CAs")
         }

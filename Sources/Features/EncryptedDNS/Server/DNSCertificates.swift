@@ -29,7 +29,8 @@ final class DNSCertificates: Sendable {
         while (try? await Task.sleep(for: .seconds(2))) != nil { loaded.reloadIfChanged(logger: logger) }
     }
 
-    var degradations: [Degradation] { loaded.degradations(.system) }
+    var degradations: [Degradation] { loaded.degradations }
+    var credentials: [ExpiringCredential] { loaded.credentials }
 
     var expiryMetric: MetricFamily {
         .gauge(

@@ -67,6 +67,7 @@ package struct EncryptedDNSPart: Service, ServerPart {
     package func reload() async { certificates?.reload() }
 
     package var degradations: [Degradation] { certificates?.degradations ?? [] }
+    package var credentials: [ExpiringCredential] { certificates?.credentials ?? [] }
 
     package var statusFields: [StatusField] {
         [("dns_tls", tls?.addresses), ("dns_https", https?.addresses)].compactMap { name, addresses in

@@ -5,6 +5,7 @@ import FoundationEssentials
 import HTTPClient
 import NIOHTTP1
 package import Settings
+import Synchronization
 import TLS
 
 /// The API server address and service account credentials that Kubernetes provides to a pod.
@@ -48,6 +49,11 @@ package struct KubernetesAccess: Sendable {
         case config(String)
     }
 
+    private final class LastRead: Sendable {
+        let certificates = Mutex<[ExpiringCredential]>([])
+    }
+
+    private let lastRead: LastRead = LastRead()
     private let apiLocation: Location
     /// The setting and its value, for error messages.
     private let name: String
@@ -102,6 +108,9 @@ package struct KubernetesAccess: Sendable {
         _ = try token()
     }
 
+    /// The certificates that were read for the latest connection.
+    var certificates: [ExpiringCredential] { lastRead.certificates.withLock { $0 } }
+
     // MARK: Reading
 
     func server() throws(UserError) -> Server {
@@ -111,7 +120,11 @@ package struct KubernetesAccess: Sendable {
             if server.origin.isSecure {
                 let files = try CertificateFiles(
                     authorities: caBundle, certificate: nil, key: nil, flags: ("", ""))
-                server.tls = try files.clientTLS()
+                let tls = try ReloadableTLS(files, for: name) { (parts) throws(TLSMaterialError) in
+                    try ClientTLS(parts, protocols: ["http/1.1"])
+                }
+                server.tls = tls.side
+                lastRead.certificates.withLock { $0 = tls.credentials }
             }
             return server
         case .config(let path):
@@ -124,6 +137,8 @@ package struct KubernetesAccess: Sendable {
                 key: try bytes(config.key, path))
             do throws(TLSMaterialError) {
                 server.tls = try ClientTLS(parts, protocols: ["http/1.1"])
+                let certificates = try parts.credentials(certificate: "the client certificate in \(name)", bundle: name)
+                lastRead.certificates.withLock { $0 = certificates }
             } catch {
                 throw UserError(
                     what: name, why: "the kubeconfig's \(error.part) \(error.why)", remedy: "expected \(error.expected)"

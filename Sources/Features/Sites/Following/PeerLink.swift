@@ -9,13 +9,13 @@ import Settings
 struct PeerLink: Sendable {
     private let agent: HTTPAgent
     private let server: RegistryAddresses.Server
-    private let token: SecretFile?
+    let token: LinkToken
 
     private static let timeout: Duration = ExportMessage.maxDelay
 
     init(_ server: RegistryAddresses.Server, of peer: PeerConfiguration) {
         self.server = server
-        token = peer.token
+        token = LinkToken(server, of: peer)
         agent = HTTPAgent(
             HTTPOrigin(host: server.host, port: server.port, isSecure: server.isSecure), tls: peer.addresses.tls?.side,
             settings: HTTPAgent.Settings(maxIdleConnections: 0))
@@ -55,14 +55,12 @@ struct PeerLink: Sendable {
         return first == .snapshot(site: site)
     }
 
-    /// Reads the token again, so that it can be replaced without a restart.
     private func request(maxIsolation: Int64?) throws(UserError) -> HTTPRequest {
         let query: String = maxIsolation.map { "?\(ExportMessage.maxIsolation)=\($0)" } ?? ""
         var request = HTTPRequest(
             .GET, server.prefix + ExportMessage.path + query, headers: ["User-Agent": "regdns/\(BuildInfo.version)"])
         request.timeouts = HTTPTimeouts(connection: Self.timeout, head: Self.timeout, read: Self.timeout)
-        let bearer: String? = try (token?.readToken()).map { "Bearer \($0)" }
-        if let value = bearer ?? server.authorization { request.credentials = ["Authorization": value] }
+        if let value = try token.authorization() { request.credentials = ["Authorization": value] }
         return request
     }
 

@@ -42,6 +42,7 @@ struct PeerSitesPart: Service, ServerPart {
                 group.addTask {
                     while (try? await Task.sleep(for: .seconds(2))) != nil {
                         addresses?.tls?.reloadIfChanged(logger: logger)
+                        for follower in followers { follower.refreshTokens() }
                     }
                 }
                 while (try? await Task.sleep(for: Self.expiryInterval)) != nil {
@@ -63,8 +64,10 @@ struct PeerSitesPart: Service, ServerPart {
         let links: [Degradation] = followers.map(\.status).compactMap { status in
             status.problem.map { Degradation(what: "site \(status.site)", why: $0) }
         }
-        return links + (addresses?.tls?.degradations(view.clock) ?? [])
+        return links + (addresses?.tls?.degradations ?? [])
     }
+
+    var credentials: [ExpiringCredential] { followers.flatMap(\.credentials) + (addresses?.tls?.credentials ?? []) }
 
     var statusWarnings: [String] {
         let known: [String?] = [configuration.name] + configuration.peers.map(\.name)

@@ -2,6 +2,8 @@ import Basics
 import DNSServer
 import Logging
 import RegistryStore
+import ServerRuntime
+import Settings
 import Synchronization
 
 /// Keeps this node's copy of one site current, using one of that site's nodes at a time.
@@ -10,6 +12,7 @@ final class SiteFollower: Sendable {
     private static let overLimitDelay: Duration = .seconds(10)
     private static let longestOverLimitDelay: Duration = .seconds(300)
     private static let snapshotWanted = LinkError("has services that may fit now")
+    private static let tokenReplaced = LinkError("has a new token")
     private static let probeInterval: Duration = .seconds(1)
 
     private let site: String
@@ -33,6 +36,11 @@ final class SiteFollower: Sendable {
 
     var status: PeerStatus { state.withLock { $0 } }
     private var now: Int64 { view.clock.monotonicMilliseconds() }
+    private var unixSeconds: Int64 { view.clock.unixMilliseconds() / 1_000 }
+    var credentials: [ExpiringCredential] { links.compactMap(\.token.credential) }
+
+    /// Notices a token that has been replaced.
+    func refreshTokens() { for link in links { link.token.refresh(now: unixSeconds) } }
 
     /// Tries the URLs in order until it is cancelled, and waits only after the last.
     func run() async {
@@ -77,7 +85,7 @@ final class SiteFollower: Sendable {
         repeat {
             error = await read(link, allowsIsolated: allowsIsolated, nextSnapshotAt: now + delay.wholeMilliseconds)
             delay = min(delay * 2, Self.longestOverLimitDelay)
-        } while error == Self.snapshotWanted
+        } while error == Self.snapshotWanted || error == Self.tokenReplaced
         disconnect(index, because: Task.isCancelled ? nil : "\(link.url) \(error.why)")
         if error.isOverLimit { try? await Task.sleep(for: Self.overLimitDelay) }
         return error
@@ -88,6 +96,8 @@ final class SiteFollower: Sendable {
             Set(view.siteFailovers.filter { $0.value.contains(site) }.keys)
         }
         var clock = StreamClock()
+        link.token.refresh(now: unixSeconds)
+        let presented: TokenLifetime? = link.token.lifetime
         return await link.read(maxIsolation: allowsIsolated ? status.maxIsolation(now: now) : nil) { message in
             clock.start(at: now)
             if case .snapshot = message { update { $0.loadingURL = link.url } }
@@ -96,6 +106,9 @@ final class SiteFollower: Sendable {
             if case .commit(let elapsed?) = message { time = clock.time(ofElapsed: elapsed, arrivingAt: time) }
             publish(commit, writtenAt: time, from: link, isIsolated: allowsIsolated)
             if now >= nextSnapshotAt, builder.wantsSnapshot { throw Self.snapshotWanted }
+            // The other site reports the old token for as long as this stream uses it.
+            guard let presented, unixSeconds >= presented.noticeStart else { return }
+            if link.token.lifetime?.expiry ?? .max > presented.expiry { throw Self.tokenReplaced }
         }
     }
 

@@ -8,7 +8,7 @@ import NIOHTTP1
 import RegistryStore
 package import ServerRuntime
 import ServiceLifecycle
-import Settings
+package import Settings
 import Synchronization
 
 /// Exports traces of HTTP requests to a collector (`--traces`) in batches, using OTLP/HTTP with JSON encoding.
@@ -108,6 +108,7 @@ package final class TraceExporter: Service, ServerPart, RequestTracer {
     }
 
     package func reload() async { configuration.addresses.tls?.reload(logger) }
+    package var credentials: [ExpiringCredential] { configuration.addresses.tls?.credentials ?? [] }
 
     /// Exports everything in the queue. Returns false if the collector is temporarily unavailable.
     private func exportAll() async -> Bool {

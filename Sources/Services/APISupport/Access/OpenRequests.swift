@@ -1,4 +1,5 @@
 package import HTTPServer
+package import Settings
 import Synchronization
 
 /// How long credentials that were accepted stay valid.
@@ -7,9 +8,13 @@ package struct CredentialValidity: Sendable {
     let expiry: Double
     /// Whether the current keys, operator token and users still grant the same access.
     let isValid: @Sendable () -> Bool
+    /// Describes a token that expires.
+    let token: ExpiringCredential?
 
-    package init(expiry: Double = .infinity, isValid: @escaping @Sendable () -> Bool) {
+    package init(expiry: Double = .infinity, token: ExpiringCredential? = nil, isValid: @escaping @Sendable () -> Bool)
+    {
         self.expiry = expiry
+        self.token = token
         self.isValid = isValid
     }
 
@@ -30,6 +35,8 @@ package final class OpenRequests: Sendable {
         var lastID = 0
         /// No request expires before this time.
         var nextExpiry = Double.infinity
+        /// No request has a token that expires soon before this time.
+        var nextNotice: Int64 = .max
         var ended = 0
     }
 
@@ -51,6 +58,17 @@ package final class OpenRequests: Sendable {
     package var generation: Int { reloads.load(ordering: .sequentiallyConsistent) }
 
     package var counts: (open: Int, ended: Int) { state.withLock { ($0.requests.count, $0.ended) } }
+
+    /// The tokens of open requests that expire soon. They are in use, although they are not presented again.
+    package func expiringTokens() -> [ExpiringCredential] {
+        let now = Int64(now())
+        return state.withLock { state in
+            guard state.nextNotice <= now else { return [] }
+            let tokens = state.requests.values.lazy.compactMap(\.validity.token)
+            state.nextNotice = tokens.map(\.reportedDuring.lowerBound).min() ?? .max
+            return Array(tokens.filter { $0.reportedDuring.contains(now) })
+        }
+    }
 
     // MARK: Revocation
 
@@ -91,6 +109,7 @@ package final class OpenRequests: Sendable {
             state.lastID += 1
             state.requests[state.lastID] = Request(validity: validity, end: end)
             state.nextExpiry = min(state.nextExpiry, validity.expiry)
+            state.nextNotice = min(state.nextNotice, validity.token?.reportedDuring.lowerBound ?? .max)
             return state.lastID
         }
         // A reload since the request was authenticated did not see it.

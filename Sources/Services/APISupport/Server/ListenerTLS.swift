@@ -5,7 +5,7 @@ import NIOCore
 import RegistryStore
 package import ServerRuntime
 import ServiceLifecycle
-import Settings
+package import Settings
 package import TLS
 
 /// The TLS configuration of the HTTP and etcd listeners, and the files that it is loaded from.
@@ -38,8 +38,6 @@ package struct ListenerTLS: Sendable {
 
     // MARK: Status and metrics
 
-    func degradations(_ clock: RegistryClock = .system) -> [Degradation] { source.degradations(clock) }
-
     func metrics() -> [MetricFamily] {
         [
             .gauge(
@@ -69,7 +67,8 @@ package struct ListenerTLSPart: Service, ServerPart {
     }
 
     package func reload() async { tls.source.reload(logger) }
-    package var degradations: [Degradation] { tls.degradations() }
+    package var degradations: [Degradation] { tls.source.degradations }
+    package var credentials: [ExpiringCredential] { tls.source.credentials }
     package func metrics() -> [MetricFamily] { tls.metrics() }
 }
 

@@ -36,6 +36,8 @@ package struct StatusProviders: Sendable {
     package var upstreams: @Sendable () -> [UpstreamSummary] = { [] }
     /// Returns the status of the sites that this node follows, for `/api/v1/status`.
     package var peerSites: @Sendable () -> [JSONValue] = { [] }
+    /// Returns the certificates and tokens that expire soon, for `/api/v1/status`.
+    package var expiringCredentials: @Sendable () -> [JSONValue] = { [] }
     /// Returns the settings that differ from this node's, by the name of the peer, for `/api/v1/cluster/members`.
     package var differingSettings: @Sendable () -> [String: [String]] = { [:] }
     /// Flushes the forwarding cache, for `/api/v1/cache`.

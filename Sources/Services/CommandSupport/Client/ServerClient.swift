@@ -6,7 +6,7 @@ import TLS
 /// The address, credentials and timeout for the requests to one server.
 package struct ServerClient: Sendable {
     package var server: ServerURL
-    let token: BearerToken
+    package let token: BearerToken
     /// The TLS configuration for an `https` server.
     var tls: ClientTLS?
     /// The timeout for a whole request, from connecting to the last byte of the response.

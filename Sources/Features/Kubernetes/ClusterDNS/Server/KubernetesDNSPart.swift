@@ -16,6 +16,7 @@ package final class KubernetesDNSPart: Service, ServerPart {
     private let view = Mutex<DNSView?>(nil)
     /// The API server to watch. Each new value replaces the running watches.
     private let servers = AsyncStream<KubernetesAccess>.makeStream(bufferingPolicy: .bufferingNewest(1))
+    private let watched = Mutex<KubernetesAccess?>(nil)
 
     package init(_ configuration: KubernetesDNSConfiguration?, context: ServerContext, clock: RegistryClock) {
         mirror = configuration.map { ClusterMirror($0, logger: context.logs.logger("kubernetes-dns")) }
@@ -32,11 +33,12 @@ package final class KubernetesDNSPart: Service, ServerPart {
 
     package func run() async throws {
         guard let mirror else { return }
-        await cancelWhenGracefulShutdown { [servers, clock] in
+        await cancelWhenGracefulShutdown { [self] in
             var watches: Task<Void, Never>?
             for await access in servers.stream {
                 watches?.cancel()
                 await watches?.value
+                watched.withLock { $0 = access }
                 watches = Task { await mirror.watch(access, clock: clock) }
             }
             watches?.cancel()
@@ -69,6 +71,8 @@ package final class KubernetesDNSPart: Service, ServerPart {
         let effect = mirror.records.isLoaded ? "serving the last known records" : "cluster names get SERVFAIL"
         return [Degradation(what: "kubernetes-dns", why: "\(reason); \(effect)")]
     }
+
+    package var credentials: [ExpiringCredential] { watched.withLock { $0 }?.certificates ?? [] }
 
     package var statusFields: [StatusField] {
         guard let mirror else { return [] }

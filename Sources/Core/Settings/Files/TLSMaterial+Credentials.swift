@@ -1,0 +1,34 @@
+import Basics
+package import TLS
+
+extension TLSMaterial {
+    /// Returns the certificate and each CA of the bundle.
+    ///
+    /// An expired CA is reported for another notice period, and after that only if no CA of the bundle outlasts it.
+    /// Public bundles often retain expired CAs that nothing depends on.
+    ///
+    /// - Parameters:
+    ///   - certificate: Where the certificate is configured, such as a flag and its file.
+    ///   - bundle: The same for the CAs.
+    package func credentials(certificate: String, bundle: String) throws(TLSMaterialError) -> [ExpiringCredential] {
+        let authorities: [(name: String?, expiry: Int64)] = try authorityExpiries
+        let last: Int64? = authorities.map(\.expiry).max()
+        let own: ExpiringCredential? = try certificateExpiry.map { .init(.certificate, .text(certificate), expiry: $0) }
+        return [own].compactMap(\.self)
+            + authorities.map { name, expiry in
+                let text: String = "\(name.map { "the CA \(PlainText.quoted($0))" } ?? "a CA") in \(bundle)"
+                var credential = ExpiringCredential(.authority, .text(text), expiry: expiry)
+                let notice: Int64 = ExpiringCredential.certificateNotice
+                if expiry != last { credential.reportedDuring = (expiry - notice)...(expiry + notice) }
+                return credential
+            }
+    }
+}
+
+extension CertificateFiles {
+    /// Returns the certificate and the CAs in `material`, which was read from these files.
+    package func credentials(in material: TLSMaterial) throws(TLSMaterialError) -> [ExpiringCredential] {
+        func name(_ file: File?) -> String { file.map { "\($0.location) \($0.path)" } ?? "TLS" }
+        return try material.credentials(certificate: name(certificate), bundle: name(authorities))
+    }
+}
