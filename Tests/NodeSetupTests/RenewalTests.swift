@@ -66,6 +66,16 @@ struct RenewalTests {
         #expect(tls.certificateExpiry == Self.start + (renewals == 0 ? 0 : offset) + 90 * Self.day)
     }
 
+    @Test("The CA is listed with its own expiry, which renewals do not move")
+    func authority() {
+        machine.now.store(Self.start + 990 * Self.day, ordering: .relaxed)
+        tls.reloadIfChanged(logger: logger)
+        let due = tls.credentials.filter { $0.reportedDuring.contains(Self.start + 990 * Self.day) }
+        #expect(due.map(\.kind) == [.authority])
+        #expect(due.first?.expiry == Self.start + 1_000 * Self.day)
+        #expect(due.first?.message(now: Self.start).hasPrefix("the CA 'CA' in ca ") == true)
+    }
+
     @Test("A changed address renews the certificate once")
     func byAddress() {
         tls.reloadIfChanged(logger: logger)

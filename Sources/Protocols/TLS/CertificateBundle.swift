@@ -19,6 +19,9 @@ package struct CertificateBundle: Sendable {
     /// The concatenated DER encodings, which do not depend on how the text was formatted.
     package var der: [UInt8] { certificates.flatMap(\.der) }
 
+    /// The first certificate and the others, in PEM.
+    package var parts: (first: [UInt8], others: [UInt8]) { (first.pem, certificates.dropFirst().flatMap(\.pem)) }
+
     /// The names of the first certificate.
     package var names: CertificateNames { first.names }
 

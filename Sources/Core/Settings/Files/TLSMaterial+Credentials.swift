@@ -29,6 +29,12 @@ extension CertificateFiles {
     /// Returns the certificate and the CAs in `material`, which was read from these files.
     package func credentials(in material: TLSMaterial) throws(TLSMaterialError) -> [ExpiringCredential] {
         func name(_ file: File?) -> String { file.map { "\($0.location) \($0.path)" } ?? "TLS" }
-        return try material.credentials(certificate: name(certificate), bundle: name(authorities))
+        guard subject != nil, let chain = material.certificate.flatMap(CertificateBundle.init)?.parts else {
+            return try material.credentials(certificate: name(certificate), bundle: name(authorities))
+        }
+        // An issued certificate is followed by the CA's bundle.
+        let own = TLSMaterial(authorities: chain.others, certificate: chain.first)
+        return try own.credentials(certificate: "this node's own certificate", bundle: name(certificate))
+            + TLSMaterial(authorities: material.authorities).credentials(certificate: "", bundle: name(authorities))
     }
 }

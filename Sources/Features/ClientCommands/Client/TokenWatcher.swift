@@ -43,6 +43,7 @@ struct TokenWatcher {
         await token.renewEarly { TokenLifetime(token: $0, firstSeen: now)?.expiry ?? .min > lifetime.expiry }
         guard token.current == text, !exchange(&hasWarned, with: true) else { return nil }
         let message: String = lifetime.credential(.clientToken, .text("the token")).message(now: now)
-        return "regdns: \(message); write a new one to --token-file, or restart this command with a new token"
+        return "regdns: \(message); write a new one to --token-file or client.yaml, or restart this command with a "
+            + "new token"
     }
 }

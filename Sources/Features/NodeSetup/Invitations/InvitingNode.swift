@@ -19,12 +19,28 @@ final class InvitingNode: ServerPart {
     let cluster: (any Cluster)?
     private let plan: ServerPlan
     private let values: Mutex<SettingValues>
+    private let authorities: Mutex<[ExpiringCredential]> = Mutex([])
 
     init(_ values: SettingValues, plan: ServerPlan, cluster: (any Cluster)?) {
         name = plan.runtime.node
         self.cluster = cluster
         self.plan = plan
         self.values = Mutex(values)
+        reload()
+    }
+
+    /// The CAs in `--tls-ca`, unless the listeners report them because they issue the node's certificate.
+    var credentials: [ExpiringCredential] { authorities.withLock { $0 } }
+
+    func reload() {
+        let values: SettingValues = values.withLock { $0 }
+        guard values.value(HTTPSettings.tlsCertificate) != nil, let path = values.value(HTTPSettings.tlsCA) else {
+            return
+        }
+        // An invalid file is reported when an invitation needs it.
+        let found: [ExpiringCredential]? = try? TLSMaterial(authorities: NodeCertificates.read(path)?.pem)
+            .credentials(certificate: "", bundle: "\(values.location(of: HTTPSettings.tlsCA.spec.name)) \(path)")
+        authorities.withLock { $0 = found ?? [] }
     }
 
     func prepare(_ change: SettingChange) -> SettingChange.Step? { { self.values.withLock { $0 = change.values } } }
