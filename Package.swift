@@ -588,8 +588,9 @@ let fuzzing = testSupport(
     [
         "AccessControl", "BackupAPI", "Basics", "Catalog", "CommandSupport", "ConsulAPI", "Cryptography", "DNSHosts",
         "DNSServer", "DNSUpdate", "NodeSetup",
-        "DNSWire", "DNSZones", "Discovery", "DockerSource", "EurekaAPI", "FileSource", "Files", "GRPC", "HTTPServer",
-        "HealthChecks", "History", "JSON", "Kubernetes", "Memberlist", "Persistence", "RE2", "RESP", "RegistryStore",
+        "DNSWire", "DNSZones", "Discovery", "DockerSource", "EurekaAPI", "FileSource", "Files", "GRPC", "HTTPClient",
+        "HTTPServer", "HealthChecks", "History", "JSON", "Kubernetes", "Memberlist", "Persistence", "RE2", "RESP",
+        "RegistryStore",
         "Replication", "SQLite", "SSDPSource", "Sites", "TSIG", "XML", "YAML", "Logging", "NIOCore", "NIOEmbedded",
         "NIOHTTP1",
     ],

@@ -134,7 +134,8 @@ struct ClusterKeyTests {
         #expect(try String(contentsOfFile: files[1], encoding: .utf8) == edited)
         again.server.process.signal(SIGHUP)
         _ = try await eventually("both keys") { try await fingerprints(again).count == 2 ? true : nil }
-        #expect(try await again.sendRequest(.POST, "keys/install", #"{"key":"\#(Self.third)"}"#).status == 200)
+        // The reload still excludes other changes while it advertises the keys.
+        try await again.postUntilAccepted("keys/install", #"{"key":"\#(Self.third)"}"#)
         #expect(try String(contentsOfFile: files[1], encoding: .utf8) == edited + Self.third + "\n")
     }
 

@@ -107,11 +107,15 @@ package struct CertificateNames: Sendable, Hashable {
     /// The subject's common name.
     package var commonName: String?
     /// The DNS names among the subject alternative names (RFC 5280 §4.2.1.6).
-    package var dnsNames: [String] = []
+    package var dnsNames: [String]
     /// The IP addresses among the subject alternative names.
-    package var addresses: [String] = []
+    package var addresses: [String]
 
-    package init() {}
+    package init(commonName: String? = nil, dnsNames: [String] = [], addresses: [String] = []) {
+        self.commonName = commonName
+        self.dnsNames = dnsNames
+        self.addresses = addresses
+    }
 }
 
 extension CertificateNames: CustomStringConvertible {

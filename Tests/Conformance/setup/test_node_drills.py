@@ -66,6 +66,11 @@ class NodeDrills(DrillTest):
             self.assert_cluster(first, second)
 
     def test_nodes_join_at_each_stage_of_a_key_rotation(self):
+        def take(node, step, key):
+            """A node refuses a step until it has heard by gossip that all members took the previous one."""
+            path, body = f"/api/v1/cluster/keys/{step}", {"key": key.read_text().strip()}
+            wait_for(lambda: node.request("POST", path, body)[0] == 200, f"{node.name} takes the step {step}", 30)
+
         nodes, directory = self.start_cluster(2), self.directory()
         old, new = directory / "old.key", directory / "new.key"
         shutil.copy(nodes[0].root / "gossip.key", old)
@@ -73,13 +78,12 @@ class NodeDrills(DrillTest):
         with self.traffic(*nodes):
             for step, key in (("install", new), ("use", new), ("remove", old)):
                 # The issuing node has taken the step, and the others have not.
-                body, path = {"key": key.read_text().strip()}, f"/api/v1/cluster/keys/{step}"
-                nodes[0].call("POST", path, body)
+                take(nodes[0], step, key)
                 joined = self.joined(nodes[0])
                 self.assertEqual(joined.text("gossip.key").split(), nodes[0].text("gossip.key").split())
                 self.assert_cluster(*nodes, joined)
                 for node in nodes[1:]:
-                    node.call("POST", path, body)
+                    take(node, step, key)
                 nodes.append(joined)
             self.assert_cluster(*nodes)
         self.assertEqual({node.text("gossip.key") for node in nodes}, {new.read_text()})

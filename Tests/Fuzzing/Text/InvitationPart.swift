@@ -1,5 +1,6 @@
 import Basics
 import Cryptography
+import HTTPClient
 import JSON
 
 @testable import CommandSupport

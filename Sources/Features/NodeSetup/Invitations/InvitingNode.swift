@@ -11,7 +11,7 @@ import TLS
 
 /// What this node can tell a joining node about itself and its cluster.
 final class InvitingNode: ServerPart {
-    /// The most members that a joining node is told about. It learns the others by gossip.
+    /// The most members that a joining node receives. It learns the others by gossip.
     static let maxPeers: Int = 8
 
     let name: String
