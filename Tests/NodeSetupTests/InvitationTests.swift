@@ -113,7 +113,7 @@ struct InvitationTests {
         #expect(second.current.open.isEmpty)
     }
 
-    @Test("Nobody is admitted if the use cannot be saved, and a cancellation takes effect anyway")
+    @Test("No node is admitted if the use cannot be saved, and a cancellation takes effect anyway")
     func failingDisk() throws {
         let folder = try TemporaryFolder()
         let store = InvitationStore(directory: folder.path + "/data", clock: .system, logger: logger)
@@ -129,7 +129,7 @@ struct InvitationTests {
         #expect(store.current.open.isEmpty)
     }
 
-    @Test("A damaged file admits nobody", arguments: ["", "{}", "[{}]", "[", #"[{"sha256":"00","uses_left":1}]"#])
+    @Test("A damaged file admits no node", arguments: ["", "{}", "[{}]", "[", #"[{"sha256":"00","uses_left":1}]"#])
     func damagedFile(text: String) throws {
         let folder = try TemporaryFolder()
         _ = try folder.write("invitations.json", text)

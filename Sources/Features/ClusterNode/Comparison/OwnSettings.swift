@@ -7,9 +7,9 @@ import ServerRuntime
 struct OwnSettings: Sendable {
     /// How long a rotation may take before the differences that it causes are reported.
     static let rotationMilliseconds: Int64 = 3_600_000
-    /// Takes 4 MiB and about 50 ms, which is far more than it costs to try a guess on the HTTP port.
+    /// Takes 4 MiB, and makes an offline guess slow.
     private static let scrypt = Scrypt(rounds: 1 << 12, blockSize: 8, parallelism: 4)
-    /// So short that a fingerprint cannot confirm a guess. One wrong key in 65,536 goes unnoticed in return.
+    /// So short that many guesses match a fingerprint. One wrong key in 65,536 goes unnoticed in return.
     private static let keyFingerprintBytes: Int = 2
 
     private(set) var record: SettingRecord = SettingRecord()

@@ -26,7 +26,7 @@ struct Invitation: Sendable, Hashable {
     /// Names the invitation in lists and in the log.
     var id: String { HexText.lower(digest.prefix(4)) }
 
-    /// The node's name is part of the digest, so that a copy of its data directory admits nobody on another node.
+    /// The node's name is part of the digest, so that another node cannot redeem it from a copied data directory.
     static func digest(of secret: [UInt8], issuer: String) -> [UInt8] {
         HashFunction.sha256.digest(secret + issuer.utf8)
     }

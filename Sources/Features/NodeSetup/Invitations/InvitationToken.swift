@@ -49,6 +49,6 @@ struct InvitationToken: Sendable, Hashable {
         return HTTPURL("https://" + authority)?.origin
     }
 
-    /// The digest of all certificates of a CA bundle, so that nobody can add one.
+    /// The digest of all certificates of a CA bundle, so that a false server cannot append its own CA.
     static func pin(of der: [UInt8]) -> [UInt8] { HashFunction.sha256.digest(der) }
 }

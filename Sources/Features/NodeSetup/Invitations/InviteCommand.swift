@@ -70,7 +70,7 @@ struct InviteCommand: AsyncParsableCommand {
             do throws(UserError) {
                 try SecretOutput.write(token, to: out, replacing: false)
             } catch {
-                // Nobody has the token, so it does no harm if this fails.
+                // The token was never shown, so a failed cancellation does no harm.
                 _ = try? await api.http.send(.DELETE, InvitationAPI.path + "/" + id)
                 throw error
             }
