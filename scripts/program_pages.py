@@ -26,7 +26,7 @@ SHARED_OPTIONS = {"Server": "client options", "Health checks": "check options"}
 
 # The blocks of metrics.md, each with the prefixes of its metrics after `regdns_`. The longest prefix applies.
 METRIC_SECTIONS = {
-    "server": "build ready process memory listener",
+    "server": "build ready process memory listener setting",
     "registry": "registry history",
     "health": "health check",
     "sources": "catalog ssdp",
@@ -53,7 +53,7 @@ METRIC_SECTIONS = {
 OPEN_LABELS = """
     code compiler file method namespace node operation secondary server service version zone
     regdns_catalog_:source regdns_credentials_end_:kind regdns_site_:peer regdns_etcd_handshakes_failed_total:event
-    regdns_gossip_setting_:peer regdns_gossip_setting_:setting
+    regdns_setting_:peer regdns_setting_:setting
 """.split()
 
 

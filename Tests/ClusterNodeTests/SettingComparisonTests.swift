@@ -18,16 +18,21 @@ struct SettingComparisonTests {
         let requests = Atomic<Int>(0)
         let settings = Mutex<[String: [SharedSetting]]>([:])
         private let nodes = Mutex<[String: (part: SettingComparison, own: OwnSettings)]>([:])
+        private let exchanges = Mutex<[String: GossipSettingExchange]>([:])
 
         /// A name without a node stands for an earlier release.
-        init(_ settings: [String: [SharedSetting]], earlierReleases: [String] = []) {
+        init(_ settings: [String: [SharedSetting]], earlierReleases: [String] = []) throws {
             self.settings.withLock { $0 = settings }
             let clock = RegistryClock(monotonicMilliseconds: { self.now.withLock { $0 } }, unixMilliseconds: { 0 })
             for name in settings.keys {
+                let exchange = GossipSettingExchange(node: name, clock: clock) {
+                    (settings.keys + earlierReleases).filter { $0 != name }.map(self.peer)
+                }
                 let part = SettingComparison(
-                    node: name, clock: clock, logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() },
-                    settings: { self.settings.withLock { $0[name] ?? [] } },
-                    peers: { (settings.keys + earlierReleases).filter { $0 != name }.map(self.peer) })
+                    exchange, values: try SettingValues(SettingTable([]), flags: [:], environment: [:]), clock: clock,
+                    logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() },
+                    settings: { self.settings.withLock { $0[name] ?? [] } })
+                exchanges.withLock { $0[name] = exchange }
                 nodes.withLock { $0[name] = (part, OwnSettings()) }
             }
         }
@@ -37,7 +42,8 @@ struct SettingComparisonTests {
         private func peer(_ name: String) -> ClusterPeer {
             ClusterPeer(name: name, origin: "1") { _, request in
                 self.requests.add(1, ordering: .relaxed)
-                return self[name].map { .response($0.respond(to: request)) } ?? .failure("it runs an earlier release")
+                let exchange: GossipSettingExchange? = self.exchanges.withLock { $0[name] }
+                return exchange.map { .response($0.respond(to: request)) } ?? .failure("it runs an earlier release")
             }
         }
 
@@ -75,8 +81,8 @@ struct SettingComparisonTests {
             ("ab/", "ac/", ["secret"], ["secret"]), ("a/", "a/k", [], ["public"]),
             ("a/", "/k", ["public", "secret"], ["public", "secret"]),
         ] as [(String, String, [String], [String])])
-    func overlapping(first: String, second: String, immediately: [String], later: [String]) async {
-        let network = Network(["a": Self.jwt(first), "b": Self.jwt(second)])
+    func overlapping(first: String, second: String, immediately: [String], later: [String]) async throws {
+        let network = try Network(["a": Self.jwt(first), "b": Self.jwt(second)])
         await network.run()
         #expect(network["a"]?.differences["b"] ?? [] == immediately)
         #expect(network["b"]?.differences["a"] ?? [] == immediately)
@@ -86,9 +92,9 @@ struct SettingComparisonTests {
     }
 
     @Test("A token that is replaced node by node is reported after an hour, or if the new ones differ")
-    func nodeByNode() async {
+    func nodeByNode() async throws {
         func token(_ text: String) -> [SharedSetting] { [Self.keys("token", text, .nodeByNode)] }
-        let network = Network(["a": token("o"), "b": token("o"), "c": token("o")])
+        let network = try Network(["a": token("o"), "b": token("o"), "c": token("o")])
         await network.run()
         network.settings.withLock { $0["a"] = token("n") }
         await network.run()
@@ -103,8 +109,8 @@ struct SettingComparisonTests {
     }
 
     @Test("Idle nodes exchange nothing, and an earlier release gets one request a minute")
-    func idle() async {
-        let network = Network(["a": Self.domain("x"), "b": Self.domain("x")], earlierReleases: ["old"])
+    func idle() async throws {
+        let network = try Network(["a": Self.domain("x"), "b": Self.domain("x")], earlierReleases: ["old"])
         await network.run(seconds: 130)
         network.requests.store(0, ordering: .relaxed)
         await network.run(seconds: 60)
@@ -116,7 +122,7 @@ struct SettingComparisonTests {
     @Test("A status line and the metric name a limited number of peers")
     func manyPeers() async throws {
         let names: [String] = (10..<22).map { "n\($0)" }
-        let network = Network(Dictionary(uniqueKeysWithValues: names.map { ($0, Self.domain($0)) }))
+        let network = try Network(Dictionary(uniqueKeysWithValues: names.map { ($0, Self.domain($0)) }))
         await network.run(seconds: 8)
         let part = try #require(network["n10"])
         #expect(part.differences.count == 11)

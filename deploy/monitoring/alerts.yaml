@@ -163,15 +163,15 @@ groups:
           runbook: docs/reference/alerts.md#regdnsgossipkeys
 
       - alert: RegdnsSettingDiffers
-        expr: regdns_gossip_setting_differs == 1
+        expr: regdns_setting_differs == 1
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: --{{ $labels.setting }} differs between {{ $labels.instance }} and the node {{ $labels.peer }}
           description: >-
             The two nodes resolve different names or accept different credentials, so a client's result depends on the
-            node that it reaches. Run `regdns members` to find the node that differs from the others, and correct its
-            setting or file.
+            node that it reaches. Run `regdns status` on both to see which one differs from most other nodes, and correct
+            its setting or file.
           runbook: docs/reference/alerts.md#regdnssettingdiffers
 
       - alert: RegdnsDiverged

@@ -26,12 +26,14 @@ class SettingsTest(ServerTest):
         files = {"jwt.secret": self.secret, "operator.token": self.operator, **(files or {})}
         base = {"auth": "jwt", "jwt_secret_file": "jwt.secret", "operator_token_file": "operator.token"}
         self.write(directory, files, {**base, **settings})
-        seeds = [word for node in self.nodes for word in ("--join", node.gossip)]
-        gossip = "--gossip", "127.0.0.1:0", "--gossip-profile", "local", *seeds
-        node = self.server("--config", directory / "regdns.yaml", *gossip, node=f"n{len(self.nodes) + 1}")
+        node = self.server("--config", directory / "regdns.yaml", *self.cluster_flags(), node=f"n{len(self.nodes) + 1}")
         node.files, node.settings = directory, {**base, **settings}
         self.nodes.append(node)
         return node
+
+    def cluster_flags(self):
+        seeds = [word for node in self.nodes for word in ("--join", node.gossip)]
+        return "--gossip", "127.0.0.1:0", "--gossip-profile", "local", *seeds
 
     @staticmethod
     def write(directory, files, settings):
@@ -39,7 +41,7 @@ class SettingsTest(ServerTest):
             (directory / name).write_text(text)
         lines = []
         for name, value in settings.items():
-            if name.endswith("_file"):
+            if name.endswith("_file") and value:
                 value = [str(directory / each) for each in value] if isinstance(value, list) else str(directory / value)
             lines += [f"{name.replace('_', '-')}: {json.dumps(value)}\n"] if value else []
         (directory / "regdns.yaml").write_text("".join(lines))
@@ -51,7 +53,7 @@ class SettingsTest(ServerTest):
 
     def get(self, node, path):
         headers = {"Authorization": "Bearer " + (node.files / "operator.token").read_text().strip()}
-        if node.settings["auth"] == "none":
+        if node.settings["auth"] in ("none", None):
             return node.call("GET", path)
         # A reload may not have read the new token yet.
         wait_for(lambda: node.request("GET", path, None, headers)[0] == 200, "the operator token is accepted")
@@ -62,7 +64,7 @@ class SettingsTest(ServerTest):
         return {member["name"]: member["differing_settings"] for member in members if "differing_settings" in member}
 
     def expect(self, node, **expected):
-        wait_for(lambda: self.differences(node) == expected, f"{node.name} reports {expected}")
+        wait_for(lambda: self.differences(node) == expected, f"{node.name} reports {expected}", 60)
 
     def expect_agreement(self, first, second):
         """Makes a setting differ for a while. That proves that the nodes have compared their current settings."""
@@ -94,7 +96,7 @@ class Differences(SettingsTest):
         self.expect(odd, n1=["jwt-secret-file"], n2=["jwt-secret-file"])
         self.assertIn("--jwt-secret-file on n1, n2 differs from this node's", self.command(odd, "status"))
         self.assertRegex(self.command(first, "members"), r"(?s)DIFFERS IN.*\nn3 [^\n]* jwt-secret-file")
-        self.assertIn('gossip_setting_differs{peer="n3",setting="jwt-secret-file"} 1', self.get(first, "/metrics"))
+        self.assertIn('regdns_setting_differs{peer="n3",setting="jwt-secret-file"} 1', self.get(first, "/metrics"))
         self.assertIn("--jwt-secret-file on n3 differs", first.log())
         for node in self.nodes:
             status, body = node.request("GET", "/readyz")
@@ -121,9 +123,10 @@ class Differences(SettingsTest):
             {"keys": keys[1], "operator.token": secrets.token_hex(24), "users": user},
             jwt_key_file="keys", auth="none,jwt", domain="other.test", namespace_domain="team=team.test",
             jwt_issuer="us", jwt_audience="them", users_file="users", locality_network=["10.0.0.0/8=eu/a"],
+            path_prefix="other",
         )
         names = "auth domain jwt-audience jwt-issuer jwt-key-file locality-network namespace-domain operator-token-file"
-        self.expect(first, n2=[*names.split(), "users-file"])
+        self.expect(first, n2=[*names.split(), "path-prefix", "users-file"])
 
     def test_a_node_without_authentication_differs_in_one_setting_until_it_stops(self):
         first, second = self.join(), self.join(auth="none")
@@ -155,7 +158,7 @@ class Agreement(SettingsTest):
         second = self.join(
             {"jwt.secret": self.secret + "\n"},
             domain=["Main.Test.", "B.test", "a.test."], jwt_audience=["y", "x", "y"], locality="eu/b",
-            locality_network=["2001:DB8:0::/32=eu/b", "10.128.0.0/9=eu/a", "10.0.0.0/9=eu/a"],
+            locality_network=["2001:DB8:0::/32=eu/b", "10.128.0.0/9=eu/a", "10.0.0.0/9=eu/a"], path_prefix="/skydns/",
         )
         self.expect_agreement(first, second)
 

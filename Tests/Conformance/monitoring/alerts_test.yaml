@@ -277,8 +277,8 @@ tests:
   - name: a setting differs, and on another node only briefly
     interval: 1m
     input_series:
-      - {series: 'regdns_gossip_setting_differs{job="regdns", instance="a", peer="odd", setting="domain"}', values: 1x15}
-      - {series: 'regdns_gossip_setting_differs{job="regdns", instance="b", peer="odd", setting="domain"}', values: 1x5 stale}
+      - {series: 'regdns_setting_differs{job="regdns", instance="a", peer="odd", setting="domain"}', values: 1x15}
+      - {series: 'regdns_setting_differs{job="regdns", instance="b", peer="odd", setting="domain"}', values: 1x5 stale}
     promql_expr_test:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 12m

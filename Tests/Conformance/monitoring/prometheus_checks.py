@@ -219,7 +219,7 @@ def mismatch_series():
     gossip = ports(1)[0]
     usual = Trouble.server("usual", "--gossip", gossip)
     Trouble.server("odd", "--gossip", "127.0.0.1:0", "--join", gossip, "--domain", "odd.test")
-    until(lambda: any(name == "regdns_gossip_setting_differs" for name, _, _ in series(usual.metrics)), 60)
+    until(lambda: any(name == "regdns_setting_differs" for name, _, _ in series(usual.metrics)), 60)
     return series(usual.metrics)
 
 

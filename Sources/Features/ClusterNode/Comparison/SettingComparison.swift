@@ -1,45 +1,40 @@
-import FeatureAPI
-import JSON
 import Logging
 import Metrics
 import RegistryStore
 import ServerRuntime
 import ServiceLifecycle
+import Settings
 import Synchronization
 
-/// Compares the `SharedSetting`s of all parts with those of the peers, and reports the differences. They never affect
-/// readiness, because no node can tell which value is the right one.
-///
-/// The fingerprints travel in requests between nodes. Gossip tags have no room for them, and the APIs show the tags.
+/// Compares the `SharedSetting`s of all parts with those of the other nodes, and reports the differences. They never
+/// affect readiness, because no node can tell which value is the right one.
 final class SettingComparison: Service, ServerPart {
     private struct State {
-        /// Nil until the fingerprints have been computed.
-        var record: SettingRecord?
-        var peers: PeerSettings = PeerSettings()
+        var values: SettingValues
         var differences: [String: [String]] = [:]
+        /// Since when each setting of each peer has differed as it does in a rotation.
+        var rotatingSince: [String: [String: Int64]] = [:]
     }
 
-    static let topic: String = "settings"
     /// The most peers that a status line or the metric names for one setting.
     static let maxNamedPeers: Int = 10
     private static let interval: Duration = .seconds(1)
 
-    private let node: String
+    private let exchange: any SettingExchange
     private let clock: RegistryClock
     private let logger: Logger
     private let settings: @Sendable () -> [SharedSetting]
-    private let peers: @Sendable () async -> [ClusterPeer]
-    private let state = Mutex(State())
+    private let state: Mutex<State>
 
     init(
-        node: String, clock: RegistryClock, logger: Logger, settings: @escaping @Sendable () -> [SharedSetting],
-        peers: @escaping @Sendable () async -> [ClusterPeer]
+        _ exchange: any SettingExchange, values: SettingValues, clock: RegistryClock, logger: Logger,
+        settings: @escaping @Sendable () -> [SharedSetting]
     ) {
-        self.node = node
+        self.exchange = exchange
         self.clock = clock
         self.logger = logger
         self.settings = settings
-        self.peers = peers
+        state = Mutex(State(values: values))
     }
 
     /// The sorted names of the settings that differ from this node's, for each peer that has any.
@@ -52,51 +47,44 @@ final class SettingComparison: Service, ServerPart {
         }
     }
 
+    func prepare(_ change: SettingChange) -> SettingChange.Step? {
+        { self.state.withLock { $0.values = change.values } }
+    }
+
     /// Exchanges the records that are due, and compares all of them.
     func step(_ own: inout OwnSettings) async {
         own.update(settings(), now: clock.monotonicMilliseconds())
-        let record: SettingRecord = own.record
-        state.withLock { $0.record = record }
-        await exchange(digest: record.digest, with: await peers())
-        let (old, new) = state.withLock { [own] state in
-            let new: [String: [String]] = state.peers.compare(with: own, now: clock.monotonicMilliseconds())
-            return (Swift.exchange(&state.differences, with: new), new)
+        let values: SettingValues = state.withLock { $0.values }
+        let isDefault: Bool = own.record.settings.keys.allSatisfy {
+            (values.entry($0)?.origin ?? .byDefault) == .byDefault
         }
+        let records: [String: SettingRecord] = await exchange.exchange(own.record, isDefault: isDefault)
+        let new: [String: [String]] = compare(own, with: records)
+        let old: [String: [String]] = state.withLock { Swift.exchange(&$0.differences, with: new) }
         for (peer, names) in new {
             for name in names where old[peer]?.contains(name) != true {
                 logger.warning("\(Self.message(setting: name, peers: [peer]))")
             }
         }
+        if new.isEmpty, !old.isEmpty { logger.notice("the settings that must match no longer differ") }
     }
 
-    private func exchange(digest: String, with peers: [ClusterPeer]) async {
-        let origins = Dictionary(peers.compactMap { peer in peer.origin.map { (peer.name, $0) } }) { first, _ in first }
-        let due: [String] = state.withLock { state in
-            state.peers.setRunning(origins)
-            return state.peers.beginRequests(digest: digest, now: clock.monotonicMilliseconds())
-        }
-        let request: [UInt8] = JSONValue.object([("node", .string(node)), ("digest", .string(digest))]).serialized()
-        await withDiscardingTaskGroup { group in
-            for peer in peers where due.contains(peer.name) {
-                group.addTask { [self] in
-                    let record: SettingRecord? =
-                        if case .response(let bytes) = await peer.send(Self.topic, request) { .init(bytes) } else {
-                            nil
-                        }
-                    let now: Int64 = clock.monotonicMilliseconds()
-                    state.withLock { $0.peers.finishRequest(to: peer.name, record: record, now: now) }
-                }
+    /// Returns the sorted names of the settings to report, for each peer that has any.
+    private func compare(_ own: OwnSettings, with records: [String: SettingRecord]) -> [String: [String]] {
+        let now: Int64 = clock.monotonicMilliseconds()
+        let earlier: [String: [String: Int64]] = state.withLock { $0.rotatingSince }
+        var rotatingSince: [String: [String: Int64]] = [:]
+        var reported: [String: [String]] = [:]
+        for (peer, record) in records {
+            for (setting, difference) in own.record.differences(from: record, rotations: own.rotations) {
+                let since: Int64 = earlier[peer]?[setting] ?? now
+                if difference == .rotating { rotatingSince[peer, default: [:]][setting] = since }
+                guard difference == .conflicting || now - since >= OwnSettings.rotationMilliseconds else { continue }
+                reported[peer, default: []].append(setting)
             }
         }
-    }
-
-    /// Returns this node's record to a peer, or nothing if it does not exist yet.
-    func respond(to request: [UInt8]) -> [UInt8] {
-        guard request.count <= SettingRecord.maxBytes, let sender = try? JSONValue.parse(request) else { return [] }
-        return state.withLock { state in
-            state.peers.receivedRequest(from: sender.text("node"), digest: sender.text("digest"))
-            return state.record?.bytes ?? []
-        }
+        state.withLock { [rotatingSince] in $0.rotatingSince = rotatingSince }
+        return reported.mapValues { $0.sorted() }
     }
 
     // MARK: Status and metrics
@@ -128,11 +116,11 @@ final class SettingComparison: Service, ServerPart {
         }
         return [
             MetricFamily(
-                "regdns_gossip_setting_differs", .gauge,
+                "regdns_setting_differs", .gauge,
                 help: "1 for a setting that differs between this node and a peer, for up to 10 peers per setting.",
                 samples: samples),
             .gauge(
-                "regdns_gossip_differing_peers", "Peers that differ from this node in a setting that must match.",
+                "regdns_setting_differing_peers", "Peers that differ from this node in a setting that must match.",
                 differences.count),
         ]
     }

@@ -9,6 +9,7 @@ extension DNSConfiguration {
         [
             SharedSetting(DNSSettings.domain.spec, .texts(Set(Self.texts(of: tenants.defaultTenant)))),
             SharedSetting(DNSSettings.namespaceDomain.spec, .texts(Set(tenants.additional.flatMap(Self.texts)))),
+            SharedSetting(DNSSettings.pathPrefix.spec, .texts([String(decoding: layout.prefixBytes, as: UTF8.self)])),
             SharedSetting(LocalitySettings.network.spec, .texts(localities.rangeTexts)),
         ]
     }
