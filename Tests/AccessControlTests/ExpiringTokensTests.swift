@@ -80,6 +80,18 @@ struct ExpiringTokensTests {
         }
     }
 
+    @Test("A full table keeps the tokens that expire first")
+    func eviction() throws {
+        let tokens: TokenAuthenticator = fixture.makeAuthenticator()
+        let now: Int64 = 29 * Self.day
+        fixture.seconds.withLock { $0 = now }
+        for (number, left) in (Array(repeating: 900, count: ExpiringTokens.maxHolders) + [60, 999]).enumerated() {
+            _ = tokens.authenticate(.token(try fixture.token("s\(number)", expiry: now + Int64(left))))
+        }
+        #expect(Set(tokens.expiringTokens().map { $0.expiry - now }) == [60, 900])
+        #expect(tokens.expiringTokens().count == ExpiringTokens.maxHolders)
+    }
+
     @Test("The holders are limited, short-lived tokens displace no others, and the report names the most urgent")
     func limits() throws {
         let tokens: TokenAuthenticator = fixture.makeAuthenticator()

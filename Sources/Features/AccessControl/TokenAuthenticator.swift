@@ -15,6 +15,18 @@ final class TokenAuthenticator: Authenticator {
         let candidate: RevocationList.Candidate
         /// Nil if the token never expires.
         let token: ExpiringTokens.Token?
+
+        /// - Parameter firstSeen: The Unix time in seconds that counts as the start if the token is undated.
+        init(_ claims: TokenKeys.Claims, firstSeen: Double) {
+            let identity = Identity(
+                in: Namespace(claims.namespace), subject: claims.origin.subject, scope: claims.scope)
+            let start: Double = claims.origin.issued.map { Double($0) / 1_000 } ?? claims.notBefore ?? firstSeen
+            self.identity = identity
+            candidate = RevocationList.Candidate(claims)
+            token = claims.expiry.map {
+                ExpiringTokens.Token(identity, lifetime: TokenLifetime(start: start, expiry: $0))
+            }
+        }
     }
 
     private struct State {
@@ -65,7 +77,7 @@ final class TokenAuthenticator: Authenticator {
             + withSeenSubjects { $0.metrics } + [
                 .counter(
                     "regdns_tokens_expiring_untracked_total",
-                    "Requests whose token expires soon, but did not fit in the list of such tokens.",
+                    "Requests whose token expires soon, but found the list of such tokens full.",
                     expiring.withLock { $0.untracked })
             ]
     }
@@ -193,15 +205,22 @@ final class TokenAuthenticator: Authenticator {
     private func verify(_ token: String, cachingAs hash: TokenHash, at now: Double) throws(TokenError) -> Verified {
         let (keys, generation) = state.withLock { ($0.keys, $0.generation) }
         // Verify the signature outside the lock, so that other requests are not blocked.
-        let claims: TokenKeys.Claims = try keys.claims(of: token, at: now, requiring: requirements)
-        let identity = Identity(in: Namespace(claims.namespace), subject: claims.origin.subject, scope: claims.scope)
-        let start: Double = claims.origin.issued.map { Double($0) / 1_000 } ?? claims.notBefore ?? now
-        let lifetime: TokenLifetime? = claims.expiry.map { TokenLifetime(start: start, expiry: $0) }
-        let verified = Verified(
-            identity: identity, candidate: RevocationList.Candidate(claims),
-            token: lifetime.map { ExpiringTokens.Token(identity, lifetime: $0) })
+        let claims: TokenKeys.Claims
+        do {
+            claims = try keys.claims(of: token, at: now, requiring: requirements)
+        } catch {
+            // The operator needs to learn whose token has expired, so read the claims as of its last second.
+            if case .expired(let seconds) = error,
+                let claims = try? keys.claims(of: token, at: now - seconds - 1, requiring: requirements)
+            {
+                recordUse(of: Verified(claims, firstSeen: now), at: now)
+            }
+            throw error
+        }
+        let verified = Verified(claims, firstSeen: now)
         if !revocations.covers(verified.candidate) {
-            expiring.withLock { $0.replace(tokenOf: identity, byOneUntil: lifetime?.expiry ?? .max) }
+            let expiry: Int64 = verified.token?.lifetime.expiry ?? .max
+            expiring.withLock { $0.replace(tokenOf: verified.identity, byOneUntil: expiry) }
         }
         state.withLock { state in
             if let subject = claims.origin.subject { state.subjects.insert(subject, in: Namespace(claims.namespace)) }

@@ -42,7 +42,7 @@ package struct TLSError: Error, CustomStringConvertible {
         let trusted = context.hasAuthorities ? "the configured CA bundle" : "the system trust store"
         return """
             its certificate is not trusted: it was not issued by a CA in \(trusted), \
-            or is not a \(context.side.other) certificate
+            or that CA has expired, or it is not a \(context.side.other) certificate
             """
     }
 

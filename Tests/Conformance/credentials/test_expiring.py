@@ -54,6 +54,21 @@ class Tokens(TokenTest):
         self.node.table("revoke", self.files / "leaked", "--token-file", self.files / "operator.token")
         self.expect()
 
+    def test_an_expired_token_is_listed_while_a_client_sends_it(self):
+        forged = redated(self.token("team", "--subject", "forged"), b"another secret", 30 * DAY, -100)
+        for token in (forged, self.dated("job", DAY, -100), self.dated("gone", 30 * DAY, -100)):
+            self.assertEqual(self.node.request("GET", "/api/v1/services", headers=bearer(token))[0], 401)
+        self.expect("gone")
+        self.use(self.dated("gone", 30 * DAY, 30 * DAY))
+        self.expect()
+
+    def test_a_token_without_a_subject_is_replaced_only_by_one_with_its_scope(self):
+        secret = (self.files / "jwt.secret").read_bytes()
+        # The token of "mail" shows that the list has been updated since that of "web".
+        for service, left, listed in (("db", DAY, 1), ("web", 30 * DAY, 1), ("mail", DAY + 9, 2), ("db", 30 * DAY, 1)):
+            self.use(redated(self.token("team", "--service", service), secret, 30 * DAY, left))
+            wait_for(lambda listed=listed: self.metric(CLIENTS) == listed, f"{listed} are listed")
+
     def test_a_short_lived_token_is_listed_but_is_no_problem(self):
         self.use(self.dated("job", DAY, 3_600))
         self.expect("job")
@@ -107,6 +122,13 @@ class Commands(TokenTest):
             file.write_text(self.dated(name, 30 * DAY, 30 * DAY))
             self.expect()
             self.assertEqual(errors().count("the token expires"), 1)
+
+    def test_they_do_not_switch_to_a_token_of_another_namespace(self):
+        token, other = self.dated("add", 30 * DAY, 3 * DAY + 4), self.token("other", "--expires", "30d")
+        file, errors = self.start_command("add", token, "--keep")
+        wait_for(lambda: "add" in str(self.node.call("GET", "/api/v1/services", headers=bearer(token))), "it has begun")
+        file.write_text(other)
+        wait_for(lambda: "regdns: the token expires at 20" in errors(), "the command warns")
 
 
 class Certificates(ServerTest):
@@ -186,6 +208,14 @@ class Certificates(ServerTest):
         self.bundle.write_text(certificate("gone", -100)[0])
         node.reload()
         wait_for(lambda: "'gone'" in expiring(node)[0][1], "the only CA is listed long after its expiry")
+
+    def test_a_chain_that_is_named_in_a_configuration_file(self):
+        self.renew(300)
+        self.certificate.write_text(self.certificate.read_text() + certificate("intermediate", 2)[0])
+        config = self.files / "regdns.yaml"
+        config.write_text(f"dns-tls: 127.0.0.1:0\ndns-tls-cert: {self.certificate}\ndns-tls-key: {self.key}\n")
+        expected = f"a CA's certificate in dns-tls-cert {self.certificate}"
+        self.assertEqual(expiring(self.server("--config", config)), [("certificate", expected)])
 
     def test_listeners_that_share_their_files_list_them_once(self):
         files = "--tls-cert", self.certificate, "--tls-key", self.key, "--tls-client-ca", self.certificate

@@ -28,13 +28,22 @@ package struct TokenLifetime: Equatable, Sendable {
     ///
     /// - Parameter firstSeen: The Unix time in seconds that counts as the start if the token is undated.
     package init?(token: String, firstSeen: Int64) {
-        // The claims are the last part but one, also after Amalgam8's prefix `jwt.`.
-        let parts = token.utf8.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
-        guard parts.count >= 3, let bytes = Base64Text.decode(parts[parts.count - 2], .url),
-            let claims = try? JSONValue.parse(bytes), let expiry = claims.double("exp")
-        else { return nil }
+        guard let claims = Self.claims(of: token), let expiry = claims.double("exp") else { return nil }
         let start: Double? = claims.double("regdns_issued_at") ?? claims.double("iat") ?? claims.double("nbf")
         self.init(start: start ?? Double(firstSeen), expiry: expiry)
+    }
+
+    /// Returns whether `new` can take the place of `old`: it is for the same namespace, and expires later.
+    package static func isRenewal(_ new: String, of old: String) -> Bool {
+        guard let new = claims(of: new), let old = claims(of: old), let expiry = old.double("exp") else { return false }
+        return new.text("namespace") == old.text("namespace") && new.double("exp") ?? .infinity > expiry
+    }
+
+    private static func claims(of token: String) -> JSONValue? {
+        // The claims are the last part but one, also after Amalgam8's prefix `jwt.`.
+        let parts = token.utf8.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
+        guard parts.count >= 3, let bytes = Base64Text.decode(parts[parts.count - 2], .url) else { return nil }
+        return try? JSONValue.parse(bytes)
     }
 
     package func credential(_ kind: ExpiringCredential.Kind, _ name: ExpiringCredential.Name) -> ExpiringCredential {

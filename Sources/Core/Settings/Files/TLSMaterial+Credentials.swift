@@ -13,7 +13,12 @@ extension TLSMaterial {
     package func credentials(certificate: String, bundle: String) throws(TLSMaterialError) -> [ExpiringCredential] {
         let authorities: [(name: String?, expiry: Int64)] = try authorityExpiries
         let last: Int64? = authorities.map(\.expiry).max()
-        let own: ExpiringCredential? = try certificateExpiry.map { .init(.certificate, .text(certificate), expiry: $0) }
+        let first: [UInt8]? = self.certificate.flatMap(CertificateBundle.init)?.parts.first
+        let leafExpiry: Int64? = try TLSMaterial(certificate: first).certificateExpiry
+        let own: ExpiringCredential? = try certificateExpiry.map { expiry in
+            let text: String = expiry < leafExpiry ?? expiry ? "a CA's certificate in \(certificate)" : certificate
+            return ExpiringCredential(.certificate, .text(text), expiry: expiry)
+        }
         return [own].compactMap(\.self)
             + authorities.map { name, expiry in
                 let text: String = "\(name.map { "the CA \(PlainText.quoted($0))" } ?? "a CA") in \(bundle)"
@@ -28,7 +33,11 @@ extension TLSMaterial {
 extension CertificateFiles {
     /// Returns the certificate and the CAs in `material`, which was read from these files.
     package func credentials(in material: TLSMaterial) throws(TLSMaterialError) -> [ExpiringCredential] {
-        func name(_ file: File?) -> String { file.map { "\($0.location) \($0.path)" } ?? "TLS" }
+        func name(_ file: File?) -> String {
+            guard let file else { return "TLS" }
+            // The position in a configuration file would interrupt the sentence.
+            return "\(file.location.split(separator: ": ").last ?? "") \(file.path)"
+        }
         guard subject != nil, let chain = material.certificate.flatMap(CertificateBundle.init)?.parts else {
             return try material.credentials(certificate: name(certificate), bundle: name(authorities))
         }

@@ -3,12 +3,12 @@ import RegistryStore
 import ServerRuntime
 import Settings
 
-/// The tokens that clients have used in the last tenth of their lifetime. Of each holder's tokens, it has the one that
-/// expires first.
+/// The tokens that clients have used in the last tenth of their lifetime, or after it. Of each holder's tokens, it has
+/// the one that expires first.
 struct ExpiringTokens: Sendable {
-    /// An accepted token that expires.
+    /// A correctly signed token that expires.
     struct Token: Sendable {
-        /// The same for a token and its replacement, which have the same namespace and subject.
+        /// The same for a token and its replacement, which have the same namespace, and subject or else scope.
         let holder: TokenHash
         let lifetime: TokenLifetime
 
@@ -20,7 +20,9 @@ struct ExpiringTokens: Sendable {
         static func holder(_ identity: Identity) -> TokenHash {
             let tenant: String = identity.namespace?.tenant ?? ""
             let kind: String = identity.scope?.isSitePeer == true ? "site" : "client"
-            return TokenHash("\(kind) \(tenant.utf8.count):\(tenant)\(identity.subject ?? "")")
+            let scope: [String] = identity.scope.map { $0.services + $0.keyPrefixes } ?? []
+            let name: String = identity.subject.map { "=" + $0 } ?? scope.sorted().joined(separator: " ")
+            return TokenHash("\(kind) \(tenant.utf8.count):\(tenant)\(name)")
         }
 
         func credential(of identity: Identity) -> ExpiringCredential {
@@ -43,7 +45,9 @@ struct ExpiringTokens: Sendable {
 
     /// Short-lived tokens have their own table, so that they cannot crowd out the others.
     private var tables: [[TokenHash: Use]] = [[:], [:]]
-    /// The requests whose token was not recorded, because its table was full.
+    /// No token of the table expires later. It spares most requests the search of a full table.
+    private var latestExpiries: [Int64] = [0, 0]
+    /// The requests whose token found its table full.
     private(set) var untracked: Int = 0
 
     /// Records a request with a token in its last tenth. All times are in Unix seconds.
@@ -55,9 +59,19 @@ struct ExpiringTokens: Sendable {
             guard token.lifetime.expiry < expiry else { return }
         } else if tables[table].count >= Self.maxHolders {
             untracked += 1
-            return
+            guard evict(from: table, forOneUntil: token.lifetime.expiry) else { return }
         }
+        latestExpiries[table] = max(latestExpiries[table], token.lifetime.expiry)
         tables[table][token.holder] = Use(credential: token.credential(of: identity), candidate: candidate, usedAt: now)
+    }
+
+    /// Forgets the least urgent token of a table, if it lasts longer than `expiry`. Returns whether it did.
+    private mutating func evict(from table: Int, forOneUntil expiry: Int64) -> Bool {
+        guard expiry < latestExpiries[table],
+            let latest = tables[table].max(by: { $0.value.credential.expiry < $1.value.credential.expiry })
+        else { return false }
+        latestExpiries[table] = latest.value.credential.expiry
+        return expiry < latestExpiries[table] && tables[table].removeValue(forKey: latest.key) != nil
     }
 
     /// Forgets a holder's token, because one that lasts longer has appeared. Its next use records it again.

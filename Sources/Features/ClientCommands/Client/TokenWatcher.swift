@@ -40,10 +40,10 @@ struct TokenWatcher {
         }
         // An expired token is rejected, which the command reports as an error.
         guard let lifetime, (lifetime.noticeStart..<lifetime.expiry).contains(now) else { return nil }
-        await token.renewEarly { TokenLifetime(token: $0, firstSeen: now)?.expiry ?? .min > lifetime.expiry }
+        await token.renewEarly { TokenLifetime.isRenewal($0, of: text ?? "") }
         guard token.current == text, !exchange(&hasWarned, with: true) else { return nil }
         let message: String = lifetime.credential(.clientToken, .text("the token")).message(now: now)
-        return "regdns: \(message); write a new one to --token-file or client.yaml, or restart this command with a "
-            + "new token"
+        return "regdns: \(message); write a new one for its namespace to --token-file or client.yaml, or restart "
+            + "this command with a new token"
     }
 }

@@ -39,7 +39,7 @@ final class InvitingNode: ServerPart {
         }
         // An invalid file is reported when an invitation needs it.
         let found: [ExpiringCredential]? = try? TLSMaterial(authorities: NodeCertificates.read(path)?.pem)
-            .credentials(certificate: "", bundle: "\(values.location(of: HTTPSettings.tlsCA.spec.name)) \(path)")
+            .credentials(certificate: "", bundle: "--tls-ca \(path)")
         authorities.withLock { $0 = found ?? [] }
     }
 
