@@ -79,7 +79,7 @@ enum AllRoutes {
         let values = try SettingValues(.server, flags: [:], environment: [:])
         let node = InvitingNode(values, plan: try ServerPlan(values, hostName: "n"), cluster: nil)
         let invitations = InvitationStore(directory: nil, clock: clock, logger: logger)
-        InvitationAPI(node: node, store: invitations, clock: clock, logger: logger).addRoutes(to: &table)
+        InvitationAPI(node: node, store: invitations, clock: clock, logger: logger) { [:] }.addRoutes(to: &table)
         AdmissionAPI(node: node, store: invitations, clock: clock, logger: logger).addRoutes(to: &table)
         DashboardAPI(
             registry: registry, api: InternalDispatcher(table), statusEditors: [],

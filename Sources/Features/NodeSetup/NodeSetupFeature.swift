@@ -25,7 +25,10 @@ package struct NodeSetupFeature: Feature {
         let logger: Logger = server.context.logs.logger("access")
         let node = InvitingNode(values, plan: server.plan, cluster: server.cluster)
         let store = InvitationStore(directory: server.plan.dataDirectory, clock: server.clock, logger: logger)
-        InvitationAPI(node: node, store: store, clock: server.clock, logger: logger).addRoutes(to: &server.http.routes)
+        InvitationAPI(
+            node: node, store: store, clock: server.clock, logger: logger,
+            differingSettings: server.http.status.differingSettings
+        ).addRoutes(to: &server.http.routes)
         AdmissionAPI(node: node, store: store, clock: server.clock, logger: logger).addRoutes(to: &server.http.routes)
         server.add(node)
         server.add(store)

@@ -179,6 +179,18 @@ class WithNode(ClientFileTest):
     def test_the_error_for_an_unlisted_node_names_the_file(self):
         self.assert_fails(self.first.cli("list", "--server", self.second.url), "client.yaml")
 
+    def test_the_error_for_a_rejected_token_names_the_file(self):
+        file = self.write(servers=[self.first.url], ca=self.first.text("ca.pem"), token="replaced")
+        for command in ("list", "members"):
+            self.assert_fails(regdns(command, REGDNS_CLIENT_CONFIG=file), f"token in {file}")
+
+    def test_signing_with_a_replaced_secret_warns(self):
+        node = self.node().init()
+        old, new = node.root / "jwt.secret", node.root / "new.secret"
+        self.assertEqual(node.cli("token", "--namespace", "a").stderr, "")
+        replace(node.root / "regdns.yaml", node.text("regdns.yaml").replace(str(old), f"[{old}, {new}]"))
+        self.assertRegex(node.cli("token", "--namespace", "a").stderr, "new.secret; update .*client.yaml")
+
     def test_an_issued_file_has_only_the_new_token(self):
         file = self.issue(self.first, "--service", "db")
         keys = self.first.settings(file)

@@ -1,7 +1,9 @@
 """What `init` and `join` write, what they do with existing files, and what they leave behind when they fail."""
 
 import json
+import os
 import shlex
+import signal
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
 
@@ -11,6 +13,7 @@ from support import (  # noqa: F401
     SECRETS,
     SetupTest,
     certificate,
+    environment,
     ip,
     mode,
     output,
@@ -144,6 +147,17 @@ class Files(SetupTest):
                 self.assert_refused(self.node(folder="a/b/node"), "init", *flags, pattern=pattern)
                 token = self.assert_join_refused(self.node(folder="a/b/node"), *flags, pattern=pattern)
         self.node().join(token)
+
+    def test_an_interrupted_command_finishes(self):
+        for words in (["init"], ["join", self.first.invite()]):
+            node = self.node()
+            command = [os.environ["REGDNS"], *words, "--dir", node.root, "--address", node.address]
+            command += ["--node", node.node, "--forward", "off"]
+            with subprocess.Popen(command, env=environment(), stdout=subprocess.DEVNULL) as process:
+                while process.poll() is None and not node.root.exists():
+                    os.sched_yield()
+                process.send_signal(signal.SIGINT)
+            self.assertEqual((process.returncode, node.settings()["forward"]), (0, "off"))
 
     def test_an_unusable_address_leaves_nothing_behind(self):
         for address in ("0.0.0.0", "example.test", "10.77.0.2:8080", "10.78.0.1"):

@@ -207,6 +207,12 @@ class Cluster(InvitationTest):
         self.assert_fails(self.first.cli("invite", "--out", file), "exists")
         self.assertEqual((file.read_text().strip(), self.first.uses_left()), (token, before))
 
+    def test_json_output_omits_a_token_that_goes_to_a_file(self):
+        file = self.directory() / "join.token"
+        invitation = self.first.json("invite", "--out", file)
+        self.assertEqual(self.first.uses_left()[invitation["id"]], 1)
+        self.assertFalse(Token(file.read_text().strip()).is_in(str(invitation)))
+
     def test_invalid_options_create_nothing(self):
         before = set(self.first.uses_left())
         for flags in (

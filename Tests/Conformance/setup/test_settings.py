@@ -209,6 +209,31 @@ class Certificates(SetupTest):
         wait_for(lambda: len(first.alive()) == 2, "the node has joined")
         self.assertIsNotNone(second.certificate())
 
+    def test_commands_warn_about_a_node_that_differs_or_has_stopped(self):
+        first = self.node().init().start()
+        second = self.node().join(first.invite())
+        replace(second.root / "jwt.secret", "x" * 40)
+        second.start()
+        wait_for(lambda: "--jwt-secret-file" in str(first.json("invite")["warnings"]), "the invitation has a warning")
+        second.stop()
+        wait_for(lambda: first.alive() == [first.name], "the node has left")
+        issued = first.cli("token", "--namespace", "a", "--client-config", self.directory() / "a.yaml")
+        self.assertIn(f"omits {second.name}", issued.stderr)
+
+    def test_wildcard_listeners_advertise_the_chosen_address(self):
+        chosen = ("10.79.0.1", "10.79.1.1")
+        for number, address in enumerate(chosen):
+            self.interface(f"lan{number}", f"{address}/24")
+        for address in chosen:
+            for flags in (("--gossip", "0.0.0.0:17946"), start_store(self, "redis")):
+                with self.subTest(address=address, flags=flags):
+                    node = self.node(address=address)
+                    node.port = 18080
+                    node.init("--http", "0.0.0.0:18080", *flags).start()
+                    invitation = node.json("invite")
+                    node.stop()
+                    self.assertEqual(invitation["address"], f"{address}:18080")
+
     def test_an_invitation_for_an_address_outside_the_certificate_is_reported(self):
         result = self.node().init().start().cli("invite", "--address", "10.77.0.1:8080", "--output", "json")
         self.assertIn("--tls-name", result.stderr + str(json.loads(result.stdout or "{}").get("warnings")))
@@ -222,6 +247,8 @@ class Stores(SetupTest):
         self.assertEqual(second.fields["store"], kind)
         second.add("after")
         wait_for(lambda: second.addresses("before") and first.addresses("after"), "both nodes use the store")
+        issued = second.cli("token", "--namespace", "a", "--client-config", self.directory() / "a.yaml")
+        self.assertRegex(issued.stderr, r"may not list all nodes \(only gossip")
         token = first.invite()
         first.stop()
         first.start()

@@ -33,6 +33,11 @@ package enum ProcessLimits {
     /// Ignores SIGPIPE, so that writing to a closed pipe is an error and does not terminate the process.
     package static func ignoreBrokenPipes() { signal(SIGPIPE, SIG_IGN) }
 
+    /// Lets a command finish its last short steps although the user interrupts it or the terminal closes.
+    package static func ignoreInterruptions() {
+        for number in [SIGINT, SIGTERM, SIGHUP] { signal(number, SIG_IGN) }
+    }
+
     /// Makes SIGTERM and SIGINT exit immediately with status 0, until the service group installs its own handlers.
     ///
     /// Nothing has been served yet, so there is nothing to drain. Without a handler, PID 1 in a container would ignore

@@ -56,14 +56,21 @@ struct IssuedClientFile {
         }
         do throws(UserError) {
             let api: APIClient = try client.api()
-            let running: [JSONValue] = try await api.members().filter {
-                ["alive", "suspect"].contains($0.text("state"))
+            var urls: [ServerURL] = []
+            for member in try await api.members() {
+                guard let url = api.url(ofMember: member) else { continue }
+                if ["alive", "suspect"].contains(member.text("state")) {
+                    urls.append(url)
+                } else {
+                    let warning: String = "\(path) omits \(member.text("name")), which is not running"
+                    StandardStreams.printError(PlainText.oneLine("regdns: warning: \(warning)"))
+                }
             }
-            let urls: [ServerURL] = running.compactMap(api.url(ofMember:))
             if !urls.isEmpty { return urls }
         } catch {
+            let cause: String = error.why.contains("not in a cluster") ? "only gossip lists them" : error.summary
             StandardStreams.printError(
-                PlainText.oneLine("regdns: warning: \(path) may not list all nodes (\(error.summary)); see --server"))
+                PlainText.oneLine("regdns: warning: \(path) may not list all nodes (\(cause)); see --server"))
         }
         return remote.isEmpty ? selected : remote
     }

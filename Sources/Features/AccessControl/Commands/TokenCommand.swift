@@ -166,6 +166,7 @@ struct TokenCommand: ServerSettingsCommand {
             return values
         }
         let client: ClientFile = try ClientFile.read(location)
+        Self.warnIfOutdated(client, table: table)
         let defaults: [(Setting<String>, String?)] = [
             (AccessSettings.jwtSecretFile, client.jwtSecretFile), (AccessSettings.jwtIssuer, client.jwtIssuer),
             (
@@ -177,6 +178,19 @@ struct TokenCommand: ServerSettingsCommand {
             values.replace(setting.spec.name, by: .init(text: text, origin: .byDefault))
         }
         return values
+    }
+
+    /// After a rotation, a node's `client.yaml` may still name a secret that the node no longer accepts.
+    private static func warnIfOutdated(_ client: ClientFile, table: SettingTable) {
+        let path: String = client.directory + "regdns.yaml"
+        guard let used = client.jwtSecretFile, let file = try? SettingsFile(path: path, table: table),
+            let values = try? SettingValues(table, flags: [:], environment: [:], file: file),
+            let newest = SecretFile.all(AccessSettings.jwtSecretFile, values).last?.path, newest != used
+        else { return }
+        StandardStreams.printError(
+            PlainText.oneLine(
+                "regdns: warning: the token is signed with \(used), but the newest secret in \(path) is \(newest); "
+                    + "update jwt-secret-file in \(client.path)"))
     }
 
     /// - Parameter now: seconds since 1970.

@@ -21,6 +21,8 @@ struct InvitationAPI: Sendable {
     let store: InvitationStore
     let clock: RegistryClock
     let logger: Logger
+    /// See `StatusProviders.differingSettings`.
+    let differingSettings: @Sendable () -> [String: [String]]
 
     func addRoutes(to routes: inout RouteTable<Operation>) {
         routes.add(.post, Self.path, Operation("Invite", access: .tenant, handle: create).forOperators.operational)
@@ -60,8 +62,11 @@ struct InvitationAPI: Sendable {
         logger.notice(
             "created an invitation",
             metadata: ["invitation": "\(invitation.id)", "client": "\(invocation.call.client ?? "-")"])
-        let warnings: [String] =
+        var warnings: [String] =
             store.directory == nil ? ["\(node.name) has no --data-dir, so a restart cancels the invitation"] : []
+        for name in Set(differingSettings().values.joined()).sorted() {
+            warnings.append("the new node receives --\(name) from \(node.name), but another node has a different value")
+        }
         let fields: [(String, JSONValue)] = [
             ("token", .string(token.text)), ("address", .string(origin.authority)), ("warnings", .texts(warnings)),
         ]

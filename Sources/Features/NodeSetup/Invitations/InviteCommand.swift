@@ -75,13 +75,17 @@ struct InviteCommand: AsyncParsableCommand {
                 throw error
             }
         }
-        if out == nil { format.print(["regdns join \(token)"], json: invitation) }
+        if out == nil {
+            format.print(["regdns join \(token)"], json: invitation)
+        } else if format != .table {
+            format.print([], json: .object((invitation.objectValue ?? []).filter { $0.0 != "token" }))
+        }
         var warnings: [String] = invitation.strings("warnings")
         if ["127.0.0.1:", "[::1]:"].contains(where: invitation.text("address").hasPrefix) {
             warnings.append("other machines cannot reach \(invitation.text("address")); see --address")
         }
         for warning in warnings { StandardStreams.printError(PlainText.oneLine("regdns: warning: \(warning)")) }
-        guard format == .table || out != nil else { return }
+        guard format == .table else { return }
         let count: Int = uses ?? 1
         StandardStreams.printError(
             PlainText.oneLine(
@@ -120,7 +124,8 @@ struct InviteCommand: AsyncParsableCommand {
         ]
         format.print(table: TextTable(columns: columns, rows: rows), json: response)
         for node in response.strings("unreachable_nodes") {
-            StandardStreams.printError(PlainText.oneLine("regdns: warning: could not list the invitations of \(node)"))
+            let warning: String = "could not list the invitations of \(node), which is down or runs an earlier release"
+            StandardStreams.printError(PlainText.oneLine("regdns: warning: \(warning)"))
         }
     }
 

@@ -9,6 +9,8 @@ import Settings
 /// Chooses the IP address of a new node, and the listeners on it.
 struct NodeAddress: Sendable {
     let host: String
+    /// False if the address is merely the only one that the machine has now.
+    private(set) var isChosen: Bool = true
 
     /// - Parameters:
     ///   - chosen: The value of `--address`.
@@ -28,6 +30,7 @@ struct NodeAddress: Sendable {
         }
         let interfaces: [String] = ((try? System.interfaceAddresses()) ?? []).compactMap(\.ipAddress)
         host = try Self.only(among: interfaces.filter { !ContainerBridges.contain($0) })
+        isChosen = false
     }
 
     /// Returns the one address at which other machines can reach this one, or loopback if there is none.
@@ -62,6 +65,13 @@ struct NodeAddress: Sendable {
 
     static func isInUse(_ endpoint: String) -> Bool {
         SocketEndpoint.parse(endpoint)?.socketAddress.map(ListenSocket.isInUse) ?? false
+    }
+
+    /// Returns whether a listener accepts connections on every interface.
+    static func isWildcard(_ listener: String) -> Bool {
+        listener.split(separator: ",").contains {
+            SocketEndpoint.parse(String($0)).map(\.host).map(wildcards.contains) == true
+        }
     }
 
     private static let wildcards: Set<String> = ["0.0.0.0", "::"]

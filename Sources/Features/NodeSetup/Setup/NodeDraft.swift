@@ -46,6 +46,11 @@ struct NodeDraft: Sendable {
             defaults["http"] = address.listener(port: 8080)
         }
         settings.merge(defaults) { given, _ in given }
+        // The server would otherwise advertise any of the machine's addresses.
+        let listener: String = settings[usesGossip ? "gossip" : "http", default: ""]
+        if address.isChosen, settings["advertise"] == nil, NodeAddress.isWildcard(listener) {
+            settings["advertise"] = address.endpoint(0)
+        }
     }
 
     // MARK: The first node

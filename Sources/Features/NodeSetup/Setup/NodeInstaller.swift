@@ -50,6 +50,7 @@ package struct NodeInstaller {
         try draft.addNewSecrets(now: RegistryClock.system.unixMilliseconds() / 1_000)
         try environmentFile?.checkOverrides(of: draft.settings, reserved: [], table: server.table)
         let writer = NodeWriter(draft: draft, address: address, server: server, environmentFile: environmentFile)
+        ProcessLimits.ignoreInterruptions()
         report(draft.settings, .initialized, warnings: try writer.write())
     }
 
@@ -65,6 +66,8 @@ package struct NodeInstaller {
         var draft = NodeDraft(layout: layout, settings: givenSettings)
         try checkEmpty(draft.settings["data-dir"] ?? layout.dataDirectory)
         let client = try await JoinClient(token, identity: .ofClient(certificate: options.cert, key: options.key))
+        // An interruption from here on would use up the invitation, and leave secrets behind.
+        ProcessLimits.ignoreInterruptions()
         let admission: Admission = try await client.redeem(
             node: draft.settings["node"] ?? ProcessEnvironment.hostName,
             address: given.endpoints("advertise").first?.host ?? address.host, mayRename: draft.settings["node"] == nil)
@@ -116,7 +119,9 @@ package struct NodeInstaller {
             // The peers from the cluster follow the given ones.
             name == "join" ? settings[name]?.hasPrefix(text) != true : settings[name] != text
         }.keys.sorted()
-        let listeners: [String] = ["gossip", "http", "dns"].filter { givenSettings[$0] == nil }
+        let listeners: [String] = ["gossip", "http", "dns", "advertise"].filter {
+            givenSettings[$0] == nil && settings[$0] != nil
+        }
         if let chosen = options.address, !listeners.isEmpty {
             let prefix = String(try NodeAddress(chosen: chosen, given: given).endpoint(0).dropLast())
             if !listeners.contains(where: { settings[$0]?.hasPrefix(prefix) == true }) { differing.append("address") }

@@ -22,6 +22,9 @@ package struct ClientFile: Sendable {
 
     package init(path: String) { self.path = path }
 
+    /// The part of `path` up to and including its last slash.
+    package var directory: String { path.lastIndex(of: "/").map { String(path[...$0]) } ?? "" }
+
     /// Returns the file that the CLI reads, or nil if there is none.
     package static func find() throws(UserError) -> ClientFile? {
         try location(ProcessEnvironment.environment).map { path throws(UserError) in try read(path) }
@@ -112,7 +115,6 @@ package struct ClientFile: Sendable {
         case "jwt-issuer": jwtIssuer = texts.first
         case "jwt-audience": jwtAudiences = texts
         case "jwt-secret-file":
-            let directory: Substring = path.lastIndex(of: "/").map { path[...$0] } ?? ""
             jwtSecretFile = texts.first.map { $0.hasPrefix("/") ? $0 : directory + $0 }
         default:
             token = texts.first.map { PlainText.trimmed($0, \.isWhitespace) }

@@ -25,6 +25,12 @@ extension UserError {
         {
             return "start or restart the node, or check the servers in \(file.path)"
         }
+        if error.status == 401 || error.status == 403 && !isLimit(error), let file = try? ClientFile.find(),
+            file.token != nil, environment[ClientVariables.token, default: ""].isEmpty,
+            file.servers.contains(where: { error.servers.contains("\($0)") })
+        {
+            return "check the token in \(file.path), or pass another with --token or --token-file"
+        }
         guard error.status == 401 || [.peerRequiresTLS, .untrustedCertificate].contains(error.tlsCause) else {
             return nil
         }
@@ -39,6 +45,10 @@ extension UserError {
         else { return nil }
         return "pass a valid token with --token or --token-file; the one in \(file.path) is only for the servers "
             + "listed there"
+    }
+
+    private static func isLimit(_ error: RegdnsError) -> Bool {
+        ["exceeds the limit", "has reached its limit"].contains(where: error.why.contains)
     }
 
     private static func remedy(for cause: TLSFailureCause) -> String {
@@ -63,8 +73,7 @@ extension UserError {
         case let status? where status < 300: "check that --server is the HTTP port of an up-to-date regdns server"
         case 301, 308: "use an https:// URL in --server, because this server requires HTTPS"
         case 401: "pass a valid token with --token or --token-file"
-        case 403 where ["exceeds the limit", "has reached its limit"].contains(where: error.why.contains):
-            "remove some entries, or raise the server's limit"
+        case 403 where isLimit(error): "remove some entries, or raise the server's limit"
         case 403: "use a token that has this permission, or check --server"
         case 409: "run 'regdns status' to see how the server is configured"
         case 404, 410: "run 'regdns list' to see what is registered"
