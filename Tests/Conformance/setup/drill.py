@@ -11,14 +11,14 @@ from support import SetupTest
 
 
 class DrillTest(SetupTest):
-    def start_cluster(self, count, has_clock=False):
+    def start_cluster(self, count, *flags, has_clock=False):
         """Returns running nodes that have the service `web`. With `has_clock`, the first one shifts all clocks."""
         nodes = [self.node() for _ in range(count)]
         first = nodes[0].shift_clock(0) if has_clock else nodes[0]
-        first.init("--gossip-profile", "local").start().add("web")
+        first.init("--gossip-profile", "local", *flags).start().add("web")
         for node in nodes[1:]:
             node.launcher = first.launcher
-            node.join(first.invite()).start()
+            node.join(first.invite(), *flags).start()
         self.assert_cluster(*nodes)
         return nodes
 

@@ -22,7 +22,8 @@ def curl_verifies(node):
 
 class CertificateDrills(DrillTest):
     def test_no_request_fails_during_a_renewal(self):
-        nodes = self.start_cluster(2, has_clock=True)
+        # The jumps stand for months. Until it hears from its peer, a node would take each for an error of its clock.
+        nodes = self.start_cluster(2, "--allow-skew", has_clock=True)
         certificate = nodes[0].certificate()
         start, end = (ssl.cert_time_to_seconds(certificate[name]) for name in ("notBefore", "notAfter"))
         self.assertAlmostEqual((end - start) / DAY, 90, delta=1.1)

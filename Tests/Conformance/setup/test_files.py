@@ -1,5 +1,6 @@
 """What `init` and `join` write, what they do with existing files, and what they leave behind when they fail."""
 
+import fcntl
 import json
 import os
 import shlex
@@ -91,6 +92,14 @@ class Files(SetupTest):
         self.assertEqual(sorted(path.name for path in node.root.iterdir()), sorted(MODES))
         self.assertEqual(node.start().alive(), [node.name])
 
+    def test_a_directory_that_another_command_has_locked_is_left_alone(self):
+        node = self.prepared({})
+        descriptor = os.open(node.root, os.O_RDONLY)
+        self.addCleanup(os.close, descriptor)
+        fcntl.flock(descriptor, fcntl.LOCK_EX)
+        self.assert_refused(node, "init", pattern="another command")
+        self.assert_join_refused(node, pattern="another command")
+
     def test_another_configuration_file_is_never_replaced(self):
         node = self.prepared({"regdns.yaml": "ttl: 7\n"})
         self.assert_refused(node, "init", pattern="--config")
@@ -154,7 +163,7 @@ class Files(SetupTest):
             command = [os.environ["REGDNS"], *words, "--dir", node.root, "--address", node.address]
             command += ["--node", node.node, "--forward", "off"]
             with subprocess.Popen(command, env=environment(), stdout=subprocess.DEVNULL) as process:
-                while process.poll() is None and not node.root.exists():
+                while process.poll() is None and not (node.root / "ca.pem").exists():
                     os.sched_yield()
                 process.send_signal(signal.SIGINT)
             self.assertEqual((process.returncode, node.settings()["forward"]), (0, "off"))

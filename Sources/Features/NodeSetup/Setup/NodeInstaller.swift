@@ -41,6 +41,8 @@ package struct NodeInstaller {
 
     /// Sets up the first node of a cluster.
     package func initialize() throws(UserError) {
+        var lock: DirectoryLock = try lockDirectory()
+        defer { lock.removeIfEmpty() }
         if let settings = try existingSettings() { return repeatSetup(settings) }
         let address = try NodeAddress(chosen: options.address, given: given)
         let environmentFile: EnvironmentFile? = try serviceEnvironment()
@@ -57,6 +59,8 @@ package struct NodeInstaller {
     /// Sets up a further node. If that fails, the invitation can be used again.
     package func join(_ options: JoinOptions) async throws(UserError) {
         let token: InvitationToken = try await options.invitation()
+        var lock: DirectoryLock = try lockDirectory()
+        defer { lock.removeIfEmpty() }
         if let settings = try existingSettings() {
             try checkCluster(of: settings, is: token)
             return repeatSetup(settings)
@@ -85,6 +89,16 @@ package struct NodeInstaller {
             }
             throw error
         }
+    }
+
+    /// A command that fails removes its files, so another one must not adopt them meanwhile.
+    private func lockDirectory() throws(UserError) -> DirectoryLock {
+        guard let lock = DirectoryLock(layout.directory, mode: layout.directoryMode) else {
+            throw UserError(
+                .refused, what: layout.directory, why: "is being set up by another command",
+                remedy: "wait until that command has finished")
+        }
+        return lock
     }
 
     /// The given settings, with paths that the server finds from any working directory.

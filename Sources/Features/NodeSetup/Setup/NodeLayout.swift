@@ -42,6 +42,7 @@ struct NodeLayout: Sendable {
     }
 
     var configuration: String { path("regdns.yaml") }
+    var directoryMode: UInt32 { isService ? 0o755 : 0o700 }
     var clientFile: String { path("client.yaml") }
     var dataDirectory: String { isService ? "/var/lib/regdns" : path("data") }
     /// The server rewrites this file, and the service cannot write to /etc.

@@ -43,7 +43,7 @@ struct NodeWriter {
     /// `regdns.yaml` comes last, so a node that has one is complete even if the command was killed.
     private func write(in transaction: inout FileTransaction) throws(UserError) -> [String] {
         try perform { () throws(FileTransaction.Failure) in
-            try transaction.makeDirectory(layout.directory, mode: layout.isService ? 0o755 : 0o700)
+            try transaction.makeDirectory(layout.directory, mode: layout.directoryMode)
             if layout.isService {
                 try transaction.makeDirectory(layout.dataDirectory, mode: 0o750, owner: layout.owner)
             }
