@@ -143,7 +143,7 @@ guide_commands() {
 }
 by_guide() {
     local commands
-    commands=$(guide_commands 'Change the configuration' | sed 's/sudo //')
+    commands=$(guide_commands 'Change the configuration' | sed 's/sudo -u regdns/runuser -u regdns --/; s/sudo //')
     [ -n "$commands" ] || { echo '  the guide has no such section' && return 1; }
     install_package "$newer" && quietly regdns add web 10.0.0.7:8000 --lease never &&
         quietly bash -ec "$commands" && answers_at 127.0.0.1:53
