@@ -650,8 +650,8 @@ enum CompilerSettings {
     static let sizeOptimizedPaths = [
         "Support/Files", "Support/YAML", "Core/ServerRuntime", "Core/Settings",
         "Services/CommandSupport", "FeatureAPI", "Extensions/Catalog", "Extensions/Discovery", "Features/BackupAPI",
-        "Features/ClientCommands", "Features/ConsulSource", "Features/Dashboard", "Features/DockerSource",
-        "Features/FileSource", "Features/NodeSetup", "Features/SSDPSource",
+        "Features/ClientCommands", "Features/ClusterNode", "Features/ConsulSource", "Features/Dashboard",
+        "Features/DockerSource", "Features/FileSource", "Features/NodeSetup", "Features/SSDPSource",
     ]
 
     /// The development build of `make run` and `make test` is a debug build that optimizes the modules which answer DNS

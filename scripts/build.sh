@@ -22,9 +22,9 @@ fi
 
 # The binary must run where Swift is not installed, so the runtime is linked statically.
 options=(--configuration release --static-swift-stdlib -debug-info-format none -Xswiftc -use-ld=lld)
-# Drop unreferenced functions and merge identical ones.
+# Drop unreferenced functions and merge identical ones and the ends of strings.
 options+=(-Xswiftc -Xfrontend -Xswiftc -function-sections -Xlinker --gc-sections -Xlinker --no-export-dynamic)
-options+=(-Xlinker --icf=all)
+options+=(-Xlinker --icf=all -Xlinker -O2)
 # No library is loaded from the binary's directory, and Debian policy forbids such an rpath.
 options+=(--disable-local-rpath)
 # Place the functions that handle frequent requests next to each other. They then occupy a quarter as many pages, which
