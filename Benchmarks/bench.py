@@ -185,6 +185,8 @@ def main() -> int:
         run(options, report, directory, cpus)
     except KeyboardInterrupt:
         report.failed("run", "interrupted")
+    except BenchError as error:
+        report.failed("run", str(error))
     finally:
         signal.alarm(0)
         if options.keep:

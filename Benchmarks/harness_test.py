@@ -1,8 +1,13 @@
 #!/usr/bin/env python3
 """harness_test.py [COUNTS]: does the harness count right? Writes "passed failed skipped" to the file COUNTS; the last
 line is `N passed, N failed`."""
+import contextlib
+import io
+import json
+import math
 import struct
 import sys
+import tempfile
 import unittest
 import xml.etree.ElementTree
 from pathlib import Path
@@ -10,7 +15,7 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 from harness import checks, data, filling, h2, picture, rounds, wire  # noqa: E402
 from harness.process import BenchError  # noqa: E402
-from harness.report import Spread  # noqa: E402
+from harness.report import ZERO, Report, Result, Spread, Target  # noqa: E402
 
 # 1,000 answers in half a second: 3 ms of the DNS threads, 1 ms of the others, who did 100 things a second.
 BURST = {"answered": 1000, "seconds": 0.5, "cpu_ns": 4_000_000, "beside_a_second": 100, "ok": 1000, "octets": 90_000,
@@ -41,6 +46,51 @@ class Costs(unittest.TestCase):
         for title, over, expected in (("quiet", "", 0.5), ("busy", "quiet", 1)):
             variant = rounds.Variant(title, Path(), over=over)
             self.assertEqual(rounds.ratios(bursts, variant), {"Knot": Spread(expected, expected, expected)})
+
+
+class Targets(unittest.TestCase):
+    TARGET = Target(limit=2, goal=1)
+
+    def finish(self, medians: list[float], quick: bool = False, broken: bool = False) -> tuple[int, str, list[dict]]:
+        """Returns the exit status, the text and the JSON lines of a report with one row for each median."""
+        with tempfile.TemporaryDirectory() as directory, contextlib.redirect_stdout(io.StringIO()):
+            report = Report(Path(directory), quick)
+            report.line("run")
+            for median in medians:
+                report.check("row", Spread.of([median]), self.TARGET, " ms")
+            if broken:
+                report.failed("section", "no response")
+            status = report.finish()
+            return status, report.text.read_text(), list(map(json.loads, report.lines.read_text().splitlines()))[1:]
+
+    def test_the_median_is_compared_with_the_limit_and_the_goal(self) -> None:
+        for target, rounds_, expected in (
+                (self.TARGET, [1], (True, True)), (self.TARGET, [1.01], (True, False)),
+                (self.TARGET, [2], (True, False)), (self.TARGET, [2.01], (False, False)),
+                (self.TARGET, [0.5, 1, 9], (True, True)), (self.TARGET, [0.5, 3, 3], (False, False)),
+                (self.TARGET, [math.nan], (False, False)), (ZERO, [0], (True, True)), (ZERO, [1], (False, False))):
+            result = Result("row", Spread.of(rounds_), target, "")
+            self.assertEqual((result.meets_limit, result.meets_goal), expected, (target, rounds_))
+
+    def test_a_goal_cannot_be_above_its_limit(self) -> None:
+        with self.assertRaises(ValueError):
+            Target(limit=1, goal=2)
+
+    def test_only_an_exceeded_limit_exits_with_1(self) -> None:
+        for medians, options, expected in (
+                ([], {}, 0), ([0.5], {}, 0), ([0.5, 1.5], {}, 0), ([0.5, 1.5, 2.5], {}, 1), ([2.5], {"quick": True}, 0),
+                ([0.5], {"broken": True}, 2), ([2.5], {"broken": True}, 2), ([], {"broken": True, "quick": True}, 2)):
+            self.assertEqual(self.finish(medians, **options)[0], expected, (medians, options))
+
+    def test_the_report_has_both_results_for_each_row(self) -> None:
+        _, text, lines = self.finish([0.5, 1.5, 2.5])
+        for expected in ("| row | 0.50 (0.50-0.50) ms | 2 ms | met | 1 ms | met |",
+                         "| row | 1.50 (1.50-1.50) ms | 2 ms | met | 1 ms | missed |",
+                         "| row | 2.50 (2.50-2.50) ms | 2 ms | **EXCEEDED** | 1 ms | missed |",
+                         "Limits: 2 met, 1 exceeded. Goals: 1 met, 2 missed. Failed sections: 0."):
+            self.assertIn(expected, text)
+        self.assertEqual([(line["limit"], line["meets_limit"], line["goal"], line["meets_goal"]) for line in lines],
+                         [(2, True, 1, True), (2, True, 1, False), (2, False, 1, False)])
 
 
 class Messages(unittest.TestCase):

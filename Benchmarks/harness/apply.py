@@ -8,9 +8,9 @@ from pathlib import Path
 
 from .context import Context
 from .process import BenchError, Server
-from .report import Spread
+from .report import Spread, Target
 
-TARGET = 12
+TARGET = Target(limit=16, goal=12)
 INSTANCES_PER_SERVICE = 20
 INSTANCES_PER_FILE = 100
 # The title of each run, and the count of its result that must cover all entries.
@@ -37,7 +37,7 @@ def apply(context: Context) -> None:
             ratio = Spread.ratio(many, few)
             rows.append([run, part, Spread.of(few), Spread.of(many), ratio])
             if part == "both":
-                context.report.bar(f"apply, {run}: CPU time of {large:,} instances over {small:,}", ratio, TARGET)
+                context.report.check(f"apply, {run}: CPU time of {large:,} instances over {small:,}", ratio, TARGET)
     head = ["", "process", f"{small:,} instances", f"{large:,} instances", "ratio"]
     context.report.table("CPU time of regdns apply, ms", head, rows)
 

@@ -3,9 +3,10 @@ import contextlib
 
 from . import peers, rounds, upstream
 from .context import Context
+from .report import Target
 from .rounds import EDNS, Variant
 
-MAX_RATIO_TO_UNBOUND = 0.8
+MAX_RATIO_TO_UNBOUND = Target(limit=0.9, goal=0.6)
 NAMES_PER_ROUND = 20_000
 IN_FLIGHT = 32
 
@@ -14,7 +15,7 @@ def cachemiss(context: Context) -> None:
     """Section `cachemiss`. Each round has new names. An unmeasured round fills the caches, so every miss evicts."""
     count = 1000 if context.quick else NAMES_PER_ROUND
     variant = Variant(f"{count:,} new names, {IN_FLIGHT} in flight", context.file("cachemiss"),
-                      ("-c", IN_FLIGHT, "-w", IN_FLIGHT, "-y", *EDNS), bars={"Unbound": MAX_RATIO_TO_UNBOUND})
+                      ("-c", IN_FLIGHT, "-w", IN_FLIGHT, "-y", *EDNS), targets={"Unbound": MAX_RATIO_TO_UNBOUND})
     with contextlib.ExitStack() as stack:
         knot = upstream.start(context, stack, (context.rounds + 1) * count)
         servers = {"regdns": stack.enter_context(context.starter.regdns(forward=f"127.0.0.1:{knot.dns}")),

@@ -15,15 +15,15 @@ from dataclasses import dataclass, field
 from .alternatives import start_consul
 from .context import Context
 from .process import BenchError, Server
-from .report import Spread
+from .report import Spread, Target
 
 INTERVAL_SECONDS = 10
 # A probe is on schedule if it follows the check's previous one by the interval, give or take this share of it.
 TOLERANCE = 0.05
 MAX_ROUNDS = 4
-MAX_MISSED_PERCENT = 1.0
-MAX_RATIO_TO_CONSUL = 0.5
-MAX_GROWTH = 1.2
+MAX_MISSED_PERCENT = Target(limit=1, goal=1)
+MAX_RATIO_TO_CONSUL = Target(limit=0.5, goal=0.5)
+MAX_GROWTH = Target(limit=1.2, goal=1.2)
 
 
 class Backend:
@@ -210,9 +210,10 @@ def write_results(context: Context, workloads: list[Workload], interval: int) ->
         [[workload.name, f"{len(workload.addresses):,}", Spread.of(workload.microseconds_per_probe),
           Spread.of(workload.cpu_percent), Spread.of(workload.missed_percent)] for workload in [small, large, *peers]])
     title = f"{len(large.addresses):,} TCP checks"
-    context.report.bar(f"{title}: probes not on schedule", Spread.of(large.missed_percent), MAX_MISSED_PERCENT, " %")
-    context.report.bar(f"{title}: CPU per probe over that with {len(small.addresses):,} checks",
-                       Spread.ratio(large.microseconds_per_probe, small.microseconds_per_probe), MAX_GROWTH)
+    context.report.check(f"{title}: probes not on schedule", Spread.of(large.missed_percent), MAX_MISSED_PERCENT, " %")
+    context.report.check(f"{title}: CPU per probe over that with {len(small.addresses):,} checks",
+                         Spread.ratio(large.microseconds_per_probe, small.microseconds_per_probe), MAX_GROWTH)
     for peer in peers:
-        context.report.bar(f"{title}: CPU per probe over {peer.name}",
-                           Spread.ratio(large.microseconds_per_probe, peer.microseconds_per_probe), MAX_RATIO_TO_CONSUL)
+        context.report.check(f"{title}: CPU per probe over {peer.name}",
+                             Spread.ratio(large.microseconds_per_probe, peer.microseconds_per_probe),
+                             MAX_RATIO_TO_CONSUL)

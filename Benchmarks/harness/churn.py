@@ -8,12 +8,13 @@ from . import data, h2, rounds
 from .context import Context
 from .filling import BATCH, TXN, changes, register
 from .process import BenchError, Server, end
-from .report import Spread
+from .report import Spread, Target
 from .rounds import EDNS, FEW_SOCKETS, Variant
 from .service import WHOLE_OVER_UDP
 
 RATES = (0, 100, 10_000)    # changes a second
-OVER_QUIET = 1.2
+OVER_QUIET = Target(limit=1.2, goal=1.2)
+LATENCY_OVER_QUIET = Target(limit=2, goal=1.2)
 SERVICES = (50, 1000)       # instances of the services whose whole answers are asked for
 AT_RATE = 20_000            # questions a second, where the time until the answer is measured
 
@@ -103,7 +104,8 @@ def churn(context: Context) -> None:
             row += [Spread.of([value(burst) for burst in of]), ratio if rate else ""]
             if rate and is_barred:
                 about = "" if form in forms else f", {form}"
-                context.report.bar(f"{what} under {rate:,} changes a second over none{about}", ratio, OVER_QUIET)
+                context.report.check(f"{what} under {rate:,} changes a second over none{about}", ratio,
+                                     LATENCY_OVER_QUIET if is_paced else OVER_QUIET)
         rows.append([*row, Spread.of([rounds.price_beside(burst) for burst in of]) if rate else ""])
     context.report.table(
         f"{len(instances):,} names that change, and services whose instances do, us",

@@ -7,11 +7,11 @@ from . import data, peers, rounds
 from .context import Context
 from .filling import register
 from .process import BenchError
-from .report import Spread
+from .report import Spread, Target
 from .rounds import EDNS, FEW_SOCKETS, Variant
 
-OVER_UNSIGNED = 1.3
-OVER_KNOT = 0.2
+OVER_UNSIGNED = Target(limit=1.3, goal=1.3)
+OVER_KNOT = Target(limit=0.2, goal=0.2)
 DNSSEC_OK = "-S"
 
 
@@ -25,7 +25,8 @@ def dnssec(context: Context) -> None:
 
     unsigned = Variant("unsigned", queries("dnssec-unsigned", 1), (*FEW_SOCKETS, *EDNS))
     # The second answer record is the RRSIG.
-    signed = Variant("signed", queries("dnssec-signed", 2), (*FEW_SOCKETS, *EDNS, DNSSEC_OK), bars={"Knot": OVER_KNOT})
+    signed = Variant("signed", queries("dnssec-signed", 2), (*FEW_SOCKETS, *EDNS, DNSSEC_OK),
+                     targets={"Knot": OVER_KNOT})
     zone = data.zone_of(instances, context.file("dnssec.zone"))
     with contextlib.ExitStack() as stack:
         servers = {"regdns": stack.enter_context(context.starter.regdns("--dnssec-key", str(generate_key(context)))),
@@ -37,8 +38,8 @@ def dnssec(context: Context) -> None:
         bursts = rounds.measure(context, "dnssec", servers, [unsigned, signed])
     rounds.write_table(context, "dnssec", [unsigned, signed], bursts)
     costs = ([rounds.cost(burst) for burst in bursts[variant.title]["regdns"]] for variant in (signed, unsigned))
-    context.report.bar("dnssec: CPU per cached signed response over an unsigned one", Spread.ratio(*costs),
-                       OVER_UNSIGNED)
+    context.report.check("dnssec: CPU per cached signed response over an unsigned one", Spread.ratio(*costs),
+                         OVER_UNSIGNED)
 
 
 def generate_key(context: Context) -> Path:

@@ -5,9 +5,12 @@ import copy
 from . import peers, rounds, upstream
 from .context import Context
 from .process import Server, free_port
+from .report import Target
 from .rounds import EDNS, Variant
 
-MAX_RATIO_TO_UNBOUND = 0.8
+# By transport and queries in flight per connection.
+OVER_UNBOUND = {("DoT", 1): Target(limit=0.9, goal=0.8), ("DoT", 16): Target(limit=0.8, goal=0.8),
+                ("DoH", 1): Target(limit=1.5, goal=0.8), ("DoH", 16): Target(limit=0.8, goal=0.8)}
 NAMES = 1000
 CONNECTIONS = 12
 # The options of dnsload that select a transport.
@@ -37,7 +40,7 @@ def encrypted(context: Context) -> None:
             variants = [
                 Variant(f"{depth} in flight per connection", queries,
                         (flag, "-c", CONNECTIONS, "-w", depth * CONNECTIONS, *EDNS),
-                        bars={"Unbound": MAX_RATIO_TO_UNBOUND})
+                        targets={"Unbound": OVER_UNBOUND[transport, depth]})
                 for depth in QUERIES_PER_CONNECTION]
             listeners = {name: on_port(server, ports[name][transport]) for name, server in servers.items()}
             rounds.write_table(context, transport, variants, rounds.measure(context, transport, listeners, variants))

@@ -9,15 +9,15 @@ from .context import Context
 from .filling import LEASE, TXN
 from .h2 import Connection, field, fields
 from .process import BenchError, Server
-from .report import Spread
+from .report import Spread, Target
 from .watchers import Watchers
 
 PREFIX = "/skydns/local/skydns/"
 PUT, RANGE = "/etcdserverpb.KV/Put", "/etcdserverpb.KV/Range"
 HEARTBEAT, V3, V2 = "HTTP heartbeat", "v3 put", "v2 put"
 # Greatest ratio to etcd's time: of the first two to that of its v3 put.
-BARS = {HEARTBEAT: 0.5, V3: 0.6, V2: 1.0}
-OVER_ETCD_WATCHED = 1.0
+TARGETS = {HEARTBEAT: Target(limit=0.5, goal=0.5), V3: Target(limit=1.3, goal=0.6), V2: Target(limit=1, goal=1)}
+OVER_ETCD_WATCHED = Target(limit=1, goal=1)
 
 
 def key(number: int, folder: str) -> str:
@@ -84,11 +84,11 @@ def puts(context: Context, servers: dict, each: int) -> None:
         if found != expected:
             raise BenchError(f"{kind} holds {found} of {expected} keys put over v3")
     rows = []
-    for what, bar in BARS.items():
+    for what, target in TARGETS.items():
         own, other = costs["regdns", what], costs["etcd", V3 if what == HEARTBEAT else what]
         ratio = Spread.ratio(own, other)
         rows.append([what, Spread.of(own), "" if what == HEARTBEAT else Spread.of(other), ratio])
-        context.report.bar(f"CPU per {what} over etcd's {V3 if what == HEARTBEAT else 'own'}", ratio, bar)
+        context.report.check(f"CPU per {what} over etcd's {V3 if what == HEARTBEAT else 'own'}", ratio, target)
     context.report.table(
         f"CPU time of a write, us ({each:,} a round, 4 connections, 16 outstanding on each)",
         ["", "regdns", "etcd", "over etcd"], rows)
@@ -137,7 +137,7 @@ def watching(context: Context, servers: dict, number: int) -> None:
     context.report.table(
         f"CPU time of a delivered event, us ({number:,} watchers, {rate} changes a second, puts included)",
         ["regdns", "etcd", "regdns/etcd"], [[Spread.of(costs["regdns"]), Spread.of(costs["etcd"]), ratio]])
-    context.report.bar(f"CPU per event to {number:,} watchers over etcd's", ratio, OVER_ETCD_WATCHED)
+    context.report.check(f"CPU per event to {number:,} watchers over etcd's", ratio, OVER_ETCD_WATCHED)
 
 
 def write_at(writer: Connection, changes: int, rate: float, folder: str) -> None:

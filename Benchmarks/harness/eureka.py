@@ -5,7 +5,7 @@ from . import data
 from .context import Context
 from .doors import DOORS, HTTPDoor
 from .process import BenchError, Server
-from .report import Spread
+from .report import Spread, Target
 
 LEASE_SECONDS = 3600
 VARIANTS = {
@@ -15,7 +15,7 @@ VARIANTS = {
 }
 CACHED_REQUESTS = 10
 # The CPU time of a cached request, relative to the first one, which encodes the whole list.
-TARGET = 0.1
+TARGET = Target(limit=0.1, goal=0.1)
 
 
 def fetch(server: Server, headers: dict[str, str], count: int) -> tuple[float, int]:
@@ -51,7 +51,7 @@ def eureka(context: Context) -> None:
                 cached.append(milliseconds)
             context.report.line("eureka", variant=title, instances=count, first_ms=first, built_ms=built,
                                 cached_ms=cached, bytes=size)
-            context.report.bar(f"eureka: {title}, cached / first", Spread.of([ms / first for ms in cached]), TARGET)
+            context.report.check(f"eureka: {title}, cached / first", Spread.of([ms / first for ms in cached]), TARGET)
             rows.append([title, f"{size / 1e6:.1f}", f"{first:.0f}", Spread.of(built), Spread.of(cached)])
     context.report.table(f"eureka: CPU milliseconds per request for the list of {count:,} instances",
                          ["format", "MB", "first", "after a change", "cached"], rows)

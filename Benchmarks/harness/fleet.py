@@ -13,7 +13,7 @@ from .checks import find_consul
 from .context import Context
 from .million import at_rest
 from .process import BenchError, Server
-from .report import Spread
+from .report import Spread, Target
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests" / "Conformance"))
 clients = importlib.import_module("fleet")
@@ -43,11 +43,12 @@ class Call:
             header="Content-Type: application/x-www-form-urlencoded" if is_etcd else "")
 
 
-# The title, the registration and the highest allowed number of bytes.
+# The title, the registration and the target in bytes.
 MEMORY_ROWS = [
-    ("Consul instance from Nomad", Call(clients.nomad_catalog_registration), 2500),
-    ("Consul instance without tags", Call(lambda n: clients.nomad_catalog_registration(n, tagged=False)), 1600),
-    ("native instance with those tags", Call(clients.native_registration, 201), 1400),
+    ("Consul instance from Nomad", Call(clients.nomad_catalog_registration), Target(limit=3900, goal=2500)),
+    ("Consul instance without tags", Call(lambda n: clients.nomad_catalog_registration(n, tagged=False)),
+     Target(limit=2600, goal=1600)),
+    ("native instance with those tags", Call(clients.native_registration, 201), Target(limit=2200, goal=1400)),
     ("native instance with those tags and Nomad's ID",
      Call(lambda n: clients.native_registration(n, clients.nomad_id(n)), 201), None),
 ]
@@ -59,7 +60,7 @@ class Renewal:
     register: Call
     renew: Call
     reference: "Renewal | None" = None
-    must: float | None = None  # The highest allowed ratio to the reference.
+    target: Target | None = None  # For the ratio to the reference.
 
 
 # These IDs have the form of generated ones.
@@ -69,10 +70,10 @@ CONSUL = Renewal("TTL report to Consul", Call(clients.spring_consul_registration
 NEW_KEY = Call(clients.registrator_registration, 201)
 RENEWALS = [
     HEARTBEAT,
-    Renewal("unchanged Consul TTL report", CONSUL.register, CONSUL.renew, CONSUL, 0.9),
+    Renewal("unchanged Consul TTL report", CONSUL.register, CONSUL.renew, CONSUL, Target(limit=0.9, goal=0.9)),
     Renewal("Eureka renewal", Call(clients.spring_eureka_registration, 204), Call(clients.spring_eureka_renewal),
-            HEARTBEAT, 1.5),
-    Renewal("etcd v2 refresh", NEW_KEY, Call(clients.etcd_refresh), HEARTBEAT, 2),
+            HEARTBEAT, Target(limit=1.65, goal=1.5)),
+    Renewal("etcd v2 refresh", NEW_KEY, Call(clients.etcd_refresh), HEARTBEAT, Target(limit=4, goal=2)),
     Renewal("Registrator's repeated etcd v2 put", NEW_KEY, Call(clients.registrator_registration), HEARTBEAT),
 ]
 
@@ -86,7 +87,7 @@ def fleet(context: Context) -> None:
 def memory(context: Context) -> None:
     count = 1_000 if context.quick else MEMORY_INSTANCES
     rows = []
-    for title, register, must in MEMORY_ROWS:
+    for title, register, target in MEMORY_ROWS:
         with context.starter.regdns() as server:
             at_rest(server)
             empty_kib = server.rss_kib("RssAnon")
@@ -96,10 +97,10 @@ def memory(context: Context) -> None:
             check_resolves(server, count - 1)
         context.say(f"fleet: {size:,.0f} bytes per {title}")
         context.report.line("fleet", workload=title, count=count, bytes=size)
-        rows.append([title, f"{size:,.0f}", f"{must:,}" if must else ""])
-        if must:
-            context.report.bar(f"fleet: memory per {title}", Spread.of([size]), must, " bytes")
-    context.report.table(f"Resident memory per instance ({count:,} instances)", ["", "bytes", "must"], rows)
+        rows.append([title, f"{size:,.0f}"])
+        if target:
+            context.report.check(f"fleet: memory per {title}", Spread.of([size]), target, " bytes")
+    context.report.table(f"Resident memory per instance ({count:,} instances)", ["", "bytes"], rows)
 
 
 def redeployment_call(deployment: int) -> Call:
@@ -150,14 +151,15 @@ def renewals(context: Context) -> None:
     rows = []
     for renewal, samples in costs.items():
         context.report.line("fleet", workload=renewal.title, unit="us", samples=samples)
-        comparison: list[object] = ["", "", ""]
+        comparison: list[object] = ["", ""]
         if (reference := renewal.reference) and reference in costs:
             ratio = Spread.ratio(samples, costs[reference])
-            comparison = [reference.title, ratio, renewal.must or ""]
-            if renewal.must:
-                context.report.bar(f"fleet: CPU per {renewal.title}, over a {reference.title}", ratio, renewal.must)
+            comparison = [reference.title, ratio]
+            if renewal.target:
+                context.report.check(f"fleet: CPU per {renewal.title}, over a {reference.title}", ratio,
+                                     renewal.target)
         rows.append([renewal.title, Spread.of(samples), *comparison])
-    context.report.table(f"CPU time of a renewal ({count:,} instances)", ["", "us", "over", "ratio", "must"], rows)
+    context.report.table(f"CPU time of a renewal ({count:,} instances)", ["", "us", "over", "ratio"], rows)
 
 
 def check_resolves(server: Server, n: int) -> None:

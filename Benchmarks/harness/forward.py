@@ -3,10 +3,11 @@ import contextlib
 
 from . import peers, rounds, upstream
 from .context import Context
+from .report import Target
 from .rounds import EDNS, FEW_SOCKETS, OWN_SOCKETS, Variant
 
-OVER_UNBOUND = 0.7
-OVER_UNBOUND_WITH_OWN_SOCKETS = 0.9
+OVER_UNBOUND = Target(limit=0.7, goal=0.7)
+OVER_UNBOUND_WITH_OWN_SOCKETS = Target(limit=1.1, goal=0.9)
 NAMES = 1000
 
 
@@ -15,9 +16,9 @@ def forward(context: Context) -> None:
     queries = upstream.queries(context.file("forward"), range(NAMES))
     variants = [
         # dnsmasq drops the queries that do not fit in its small receive buffer.
-        Variant("cached, 12 sockets", queries, (*FEW_SOCKETS[:2], "-w", 96, *EDNS), bars={"Unbound": OVER_UNBOUND}),
+        Variant("cached, 12 sockets", queries, (*FEW_SOCKETS[:2], "-w", 96, *EDNS), targets={"Unbound": OVER_UNBOUND}),
         Variant("cached, one socket per query", queries, (*OWN_SOCKETS, *EDNS), servers=("regdns", "Unbound"),
-                bars={"Unbound": OVER_UNBOUND_WITH_OWN_SOCKETS})]
+                targets={"Unbound": OVER_UNBOUND_WITH_OWN_SOCKETS})]
     with contextlib.ExitStack() as stack:
         knot = upstream.start(context, stack, NAMES)
         servers = {

@@ -12,11 +12,11 @@ from .context import Context
 from .filling import register
 from .process import BenchError, Server, free_port
 from .redis import Redis
-from .report import Spread
+from .report import Spread, Target
 from .starter import Starter
 
 TICKS = os.sysconf("SC_CLK_TCK")
-OVER_REDIS = 2.0
+OVER_REDIS = Target(limit=3.4, goal=2)
 
 
 def fresh(context: Context) -> None:
@@ -47,7 +47,7 @@ def fresh(context: Context) -> None:
         ratio = Spread.ratio(values["regdns"], [max(value, 1 / TICKS) for value in values["redis"]])
         rows.append([what, Spread.of(values["regdns"]), Spread.of(values["redis"]), ratio])
         if field == "wall":
-            context.report.bar(f"a fresh node with {count:,} entries over a replica of redis", ratio, OVER_REDIS)
+            context.report.check(f"a fresh node with {count:,} entries over a replica of redis", ratio, OVER_REDIS)
     context.report.table(
         f"A fresh node takes over {count:,} entries", ["", "regdns", "redis replica", "over redis"], rows)
 

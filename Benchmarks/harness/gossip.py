@@ -10,7 +10,7 @@ from pathlib import Path
 from . import agents
 from .context import Context
 from .process import BenchError, pinned
-from .report import Spread
+from .report import Spread, Target
 
 ROOT = Path(__file__).resolve().parent.parent.parent
 SOURCES = Path(__file__).parent.parent / "gossip"
@@ -18,6 +18,10 @@ OURS, THEIRS = "regdns", "memberlist"
 # What two cores show, by scenario.
 HONEST = "timers decide"
 SHARED = "64 nodes share two cores: the tail is the machine's"
+# For the ratios to memberlist and Serf.
+DETECTION = Target(limit=1.25, goal=1.1)
+SIMILAR = Target(limit=1.1, goal=1.1)
+NOT_SLOWER = Target(limit=1, goal=1)
 
 
 class Gossip:
@@ -160,22 +164,22 @@ def shown(values: list[float], of, unit: str = "") -> str:
     return f"{of(values):.{digits}f}, max {max(values):.{digits}f}{unit} ({len(values)})"
 
 
-def pair(rows: list, bench: Gossip, what: str, key: tuple, pick, of, target: str, honest: str,
-         limit: float | None = None, theirs_key: tuple | None = None, side: str = THEIRS) -> None:
-    """One row: ours, theirs, the ratio round by round; a bar if there is a limit."""
+def pair(rows: list, bench: Gossip, what: str, key: tuple, pick, of, goal: str, honest: str,
+         target: Target | None = None, theirs_key: tuple | None = None, side: str = THEIRS) -> None:
+    """One row: ours, theirs, the ratio round by round; `target` applies to that ratio."""
     our_rounds, our_values = figure(bench.all(OURS, *key), pick, of)
     their_rounds, their_values = figure(bench.all(side, *(theirs_key or key)), pick, of)
     ratio = ""
     if our_rounds and len(our_rounds) == len(their_rounds):
         spread = Spread.ratio(our_rounds, their_rounds)
         ratio = str(spread)
-        if limit is not None:
-            bench.context.report.bar(f"{what}, over {side}", spread, limit)
-    rows.append([what, shown(our_values, of), shown(their_values, of), ratio, target, honest])
+        if target is not None:
+            bench.context.report.check(f"{what}, over {side}", spread, target)
+    rows.append([what, shown(our_values, of), shown(their_values, of), ratio, goal, honest])
 
 
 def tell(bench: Gossip) -> None:
-    head = ["", "regdns", "reference", "regdns/reference", "target", "can two cores show it"]
+    head = ["", "regdns", "reference", "regdns/reference", "goal", "can two cores show it"]
     rows: list[list] = []
     median = statistics.median
     p50, p99 = median, lambda values: percentile(values, 0.99)
@@ -183,10 +187,10 @@ def tell(bench: Gossip) -> None:
     def all_of(line): return [line["all"]] if "all" in line and not line["missing"] else []
     for nodes in (5, 16, 64):
         pair(rows, bench, f"kill seen by all, {nodes} nodes in one process, s", ("kill", nodes, ""), all_of, median,
-             "median within 10 %" if nodes == 5 else "not worse", SHARED if nodes == 64 else HONEST, 1.1)
+             "median within 10 %" if nodes == 5 else "not worse", SHARED if nodes == 64 else HONEST, DETECTION)
     for side in (THEIRS, "serf"):
         pair(rows, bench, f"kill -9 seen by all, 5 processes, {side}, s", ("kill9", 5, ""), all_of, median,
-             "median within 10 %", HONEST, 1.1, side=side)
+             "median within 10 %", HONEST, DETECTION, side=side)
     bench.context.report.table("Gossip: kills (median, max, trials)", head, rows)
     missed = [["kill", side, sum(line["missing"] for lines in of for line in lines),
                sum(line.get("false_deaths", 0) for lines in of for line in lines)]
@@ -205,9 +209,9 @@ def tell(bench: Gossip) -> None:
             honest = SHARED if nodes == 64 else HONEST
             target = {"p50": "300 ms at 64", "p99": "700 ms at 64"}
             for name, of in (("p50", p50), ("p99", p99)):
-                limit = 1.1 if kind != "metadata" else None
+                ratio_target = SIMILAR if kind != "metadata" else None
                 pair(rows, bench, f"{kind} to {nodes} nodes, {name}, ms", ("change", nodes, kind), ms, of, target[name],
-                     honest, limit, theirs_key=there)
+                     honest, ratio_target, theirs_key=there)
     bench.context.report.table("Gossip: one change to all (of all deliveries: percentile, max, number)", head, rows)
     rows = []
     for (side, scenario, nodes, kind), rounds in sorted(bench.lines.items()):
@@ -220,14 +224,15 @@ def tell(bench: Gossip) -> None:
                          f"{100 - 100 * missing / (len(lines) * (nodes - 1)):.2f} %",
                          f"{median(copies):.1f}" if copies else ""])
     bench.context.report.table(
-        "Gossip: what arrived (target: 100 %, at most 5 copies)",
+        "Gossip: what arrived (goal: 100 %, at most 5 copies)",
         ["", "side", "reached everybody", "deliveries", "copies of a delivery"], rows)
 
     rows = []
     def full(line): return [line["full"]] if "full" in line else []
     for nodes, target in ((16, ""), (64, "3 s")):
         pair(rows, bench, f"views full after {nodes} joins, from the last one, s", ("join", nodes, ""), full, median,
-             target, "sealing 4,000 views is CPU time of both" if nodes == 64 else HONEST, 1.0 if nodes == 64 else None)
+             target, "sealing 4,000 views is CPU time of both" if nodes == 64 else HONEST,
+             NOT_SLOWER if nodes == 64 else None)
         pair(rows, bench, f"the same from the first start, {nodes} nodes, s", ("join", nodes, ""),
              lambda line: [line["joining"] + line["full"]] if "full" in line else [], median, "", "in part CPU time")
         pair(rows, bench, f"CPU time of all of it, {nodes} nodes, s", ("join", nodes, ""), lambda line: [line["cpu"]],
@@ -239,7 +244,7 @@ def tell(bench: Gossip) -> None:
             pair(rows, bench, f"idle, {nodes} nodes: {name} a node and second", ("idle", nodes, ""),
                  lambda line, field=field, scale=scale: [line[field] * scale], median,
                  "the same" if field != "cpu" else "", HONEST if field != "cpu" else "CPU time",
-                 1.1 if field == "packet_bytes" else None)
+                 SIMILAR if field == "packet_bytes" else None)
         pair(rows, bench, f"idle with the registry's digests, {nodes} nodes: packet octets",
              ("idle", nodes, "replicating"), lambda line: [line["packet_bytes"]], median,
              "at most 200 more", HONEST, theirs_key=("idle", nodes, ""))
@@ -247,7 +252,7 @@ def tell(bench: Gossip) -> None:
         for event, target in (("split", "15 s"), ("healed", "5 s")):
             pair(rows, bench, f"3 + 3 nodes: {event}, seen by all, beside {side}, s", ("heal", 6, ""),
                  lambda line, event=event: [line[event]] if line.get(event) is not None else [], median, target, HONEST,
-                 1.0, side=side)
+                 NOT_SLOWER, side=side)
     bench.context.report.table("Gossip: joins, idle traffic, splits (median, max, trials)", head, rows)
     bench.context.report.paragraph(
         "Two cores cannot show: what 64 machines would do at the same moment (here they share two cores with each "

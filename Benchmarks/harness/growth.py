@@ -5,8 +5,9 @@ from . import data
 from .context import Context
 from .filling import LEASE, register
 from .process import BenchError, Server, end
-from .report import Spread
+from .report import Spread, Target
 
+GROWTH = Target(limit=2, goal=2)
 QUERIES = 1000  # per second, in the second form
 
 
@@ -81,8 +82,8 @@ def write_tables(context: Context, costs, small: int, large: int, each: int) -> 
             label = {"add": "registration", "remove": "deregistration", "both": "one of each"}[what]
             rows.append([titles[form], label, Spread.of(of[small]), Spread.of(of[large]), ratio])
             if form == "alone" and what == "both":
-                context.report.bar(
-                    f"a write's CPU time at {large:,} instances in one service over that at {small:,}", ratio, 2.0)
+                context.report.check(
+                    f"a write's CPU time at {large:,} instances in one service over that at {small:,}", ratio, GROWTH)
     asked = {size: [sum(measured[key] for measured in costs["asked"][size]) for key in ("answered", "lost")]
              for size in (small, large)}
     context.report.table(

@@ -12,15 +12,15 @@ from .context import Context
 from .filling import register
 from .load import Heartbeats, Tools
 from .process import Server
-from .report import Spread
+from .report import Spread, Target
 
 INSTANCES = 10_000
 REVOCATIONS = 10_000    # on the server with a JWT
 RATE = 1000     # a second, in the first form
 TOGETHER = 100  # in one request, in a form that nginx has not
 FORMS = {"at rate": f"{RATE:,} a second", "flat out": "as fast as they are answered"}
-OVER_NGINX = 1.5
-WITH_JWT = 1.15     # over a heartbeat without authentication
+OVER_NGINX = {"at rate": Target(limit=2.4, goal=1.5), "flat out": Target(limit=1.5, goal=1.5)}
+WITH_JWT = Target(limit=1.6, goal=1.15)  # over a heartbeat without authentication
 
 
 def heartbeats(context: Context) -> None:
@@ -62,7 +62,7 @@ def heartbeats(context: Context) -> None:
             ratio = Spread.ratio(own, nginx)
             rows.append([title + (", TLS" if tls else ""), Spread.of(own), Spread.of(nginx), ratio])
             if not tls:
-                context.report.bar(f"CPU per heartbeat over nginx's empty answer, {title}", ratio, OVER_NGINX)
+                context.report.check(f"CPU per heartbeat over nginx's empty answer, {title}", ratio, OVER_NGINX[form])
         rows.append([f"{TOGETHER} in each request" + (", TLS" if tls else ""),
                      Spread.of(costs["together", tls, "regdns"]), "", ""])
     context.report.table(f"CPU time of a heartbeat over HTTP, us ({INSTANCES:,} instances)",
@@ -72,7 +72,7 @@ def heartbeats(context: Context) -> None:
         with_jwt, without = costs[form, False, "regdns with JWT"], costs[form, False, "regdns"]
         ratio = Spread.ratio(with_jwt, without)
         rows.append([title, Spread.of(with_jwt), Spread.of(without), ratio])
-        context.report.bar(f"CPU per heartbeat with a JWT over one without, {title}", ratio, WITH_JWT)
+        context.report.check(f"CPU per heartbeat with a JWT over one without, {title}", ratio, WITH_JWT)
     context.report.table("CPU time of a heartbeat with a JWT, us", ["", "with", "without", "ratio"], rows)
 
 

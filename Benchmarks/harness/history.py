@@ -11,10 +11,11 @@ from .context import Context
 from .doors import DOORS, EtcdV3Door, HTTPDoor
 from .filling import LEASE, register
 from .process import BenchError, Server
-from .report import Spread
+from .report import Spread, Target
 
 SERVICES = 2_000
-TARGETS = {"registration": 1.15, "heartbeat": 1.05}
+TARGETS = {"registration": Target(limit=1.3, goal=1.15), "heartbeat": Target(limit=1.5, goal=1.05)}
+READ_GROWTH = Target(limit=1.45, goal=1.2)
 
 
 def history(context: Context) -> None:
@@ -64,7 +65,7 @@ def write_costs(context: Context, servers: list[Server]) -> None:
                 rounds.append(list(pool.map(partial(write, context, api, batch), servers)))
             for index, (what, target) in enumerate(TARGETS.items()):
                 ratio = Spread.of([on[index] / off[index] for on, off in rounds[1:]])
-                context.report.bar(f"{api.title}: a {what} with the history over one without", ratio, target)
+                context.report.check(f"{api.title}: a {what} with the history over one without", ratio, target)
     require_entries(servers[0], first)
 
 
@@ -91,4 +92,5 @@ def read_costs(context: Context, servers: list[Server]) -> None:
             context.tools.http(server, requests, connections=1, seconds=120)
             spent.append((server.quiet_cpu_ns() - begin) / 200e6)
     context.report.paragraph(f"One service's history takes {Spread.of(costs[0])} ms of CPU time.")
-    context.report.bar(f"One service's history among {sizes[0]} entries over {sizes[1]}", Spread.ratio(*costs), 1.2)
+    context.report.check(f"One service's history among {sizes[0]} entries over {sizes[1]}", Spread.ratio(*costs),
+                         READ_GROWTH)

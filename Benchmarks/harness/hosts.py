@@ -12,15 +12,15 @@ from pathlib import Path
 from . import data, peers, upstream, wire
 from .context import Context
 from .process import BenchError, Server, end
-from .report import Spread
+from .report import ZERO, Spread, Target
 from .rounds import EDNS
 
 SERVERS = ("regdns", "dnsmasq")
 MAX_ROUNDS = 3
-MAX_BYTES_PER_NAME = 100
+MAX_BYTES_PER_NAME = Target(limit=100, goal=100)
 # CPU time per name for a file ten times as large. Quadratic loading gives 10, and CPU cache misses somewhat over 1.
-MAX_GROWTH = 2
-MAX_ADDED_LATENCY_MS = 2
+MAX_GROWTH = Target(limit=2, goal=2)
+MAX_ADDED_LATENCY_MS = Target(limit=2, goal=2)
 QUERIES_PER_SECOND = 5000
 WARM_UP_SECONDS = 0.2
 # The last name of every file. Its address changes with each version, which shows when the whole file is loaded.
@@ -162,14 +162,14 @@ def write_loads(context: Context, loads: dict[tuple[str, HostsFile], Samples], s
                      Spread.ratio(samples["cpu_us"][:1], peer["cpu_us"]) if peer else "",
                      Spread.of(samples["bytes"]), Spread.of(samples["peak_bytes"])])
         if name == "regdns" and file != small:
-            context.report.bar(f"hosts, {file}: memory per name", Spread.of(samples["bytes"]), MAX_BYTES_PER_NAME,
-                               " bytes")
+            context.report.check(f"hosts, {file}: memory per name", Spread.of(samples["bytes"]), MAX_BYTES_PER_NAME,
+                                 " bytes")
     context.report.table("Loading a hosts file, per name",
                          ["file", "server", "CPU time, us", "over dnsmasq", "resident bytes", "peak bytes"], rows)
     growth = Spread.ratio(loads["regdns", large]["cpu_us"], loads["regdns", small]["cpu_us"])
     if growth.median <= 0 and not context.quick:
         raise BenchError(f"loading the {small} took less CPU time than the variation of regdns's start")
-    context.report.bar(f"hosts, {large}: CPU per name over that with {small.names:,}", growth, MAX_GROWTH)
+    context.report.check(f"hosts, {large}: CPU per name over that with {small.names:,}", growth, MAX_GROWTH)
 
 
 def write_reloads(context: Context, reloads: dict[str, Samples], file: HostsFile) -> None:
@@ -181,8 +181,8 @@ def write_reloads(context: Context, reloads: dict[str, Samples], file: HostsFile
         [[name, *(Spread.of(samples[key]) for key in columns)] for name, samples in reloads.items()])
     own = reloads["regdns"]
     added = [max(0, during - before) for during, before in zip(own["p99_ms"], own["p99_before_ms"], strict=True)]
-    context.report.bar("hosts reload: increase of the 99th percentile latency", Spread.of(added), MAX_ADDED_LATENCY_MS,
-                       " ms")
-    context.report.bar("hosts reload: lost queries in all rounds", Spread.of([sum(own["lost"])]), 0)
-    context.report.bar("hosts reload: memory per name afterwards", Spread.of(own["bytes"]), MAX_BYTES_PER_NAME,
-                       " bytes")
+    context.report.check("hosts reload: increase of the 99th percentile latency", Spread.of(added),
+                         MAX_ADDED_LATENCY_MS, " ms")
+    context.report.check("hosts reload: lost queries in all rounds", Spread.of([sum(own["lost"])]), ZERO)
+    context.report.check("hosts reload: memory per name afterwards", Spread.of(own["bytes"]), MAX_BYTES_PER_NAME,
+                         " bytes")

@@ -17,13 +17,14 @@ from typing import Any
 from . import data, rounds, wire
 from .context import Context
 from .process import BenchError, Server, free_port
-from .report import Spread
+from .report import Spread, Target
 
 ROOT = Path(__file__).resolve().parents[2]
 DOMAIN = "cluster.local"
 SERVICES, QUICK_SERVICES, NAMESPACES, ENDPOINTS = 10_000, 200, 100, 3
 SERVICE_PORT, POD_PORT = 80, 8080
-MAX_CPU_RATIO, MAX_MEMORY_RATIO = 0.5, 1
+MAX_CPU_RATIO = Target(limit=0.5, goal=0.5)
+MAX_MEMORY_RATIO = Target(limit=1, goal=1)
 NXDOMAIN = 3
 # kubeadm's Corefile, with loopback addresses and a kubeconfig in place of the pod's service account.
 COREFILE = """.:{port} {{
@@ -79,8 +80,8 @@ def kubernetes(context: Context) -> None:
     rounds.write_table(context, title, variants, bursts)
     context.report.table(f"{title}: memory, MiB", ["server", "resident", "peak"],
                          [[name, *(f"{kib / 1024:.1f}" for kib in sizes)] for name, sizes in memory.items()])
-    context.report.bar(f"{title}: resident memory over CoreDNS",
-                       Spread.ratio([memory["regdns"][0]], [memory["CoreDNS"][0]]), MAX_MEMORY_RATIO)
+    context.report.check(f"{title}: resident memory over CoreDNS",
+                         Spread.ratio([memory["regdns"][0]], [memory["CoreDNS"][0]]), MAX_MEMORY_RATIO)
     version = subprocess.run([coredns, "-version"], capture_output=True, text=True, timeout=10).stdout.split()[0]
     context.report.paragraph(f"{title}: {len(queries):,} names and types, next to {version}.")
 
@@ -180,7 +181,8 @@ def write_variants(context: Context, queries: list[Query]) -> list[rounds.Varian
         random.Random(7).shuffle(lines)
     names = data.write(context.file("kubernetes"), existing)
     misses = data.write(context.file("kubernetes-missing"), missing)
-    bars = {"CoreDNS": MAX_CPU_RATIO}
-    return [rounds.Variant("all names, one socket per query", names, (*rounds.OWN_SOCKETS, *rounds.EDNS), bars=bars),
-            rounds.Variant("all names, 12 sockets", names, (*rounds.FEW_SOCKETS, *rounds.EDNS), bars=bars),
+    targets = {"CoreDNS": MAX_CPU_RATIO}
+    return [rounds.Variant("all names, one socket per query", names, (*rounds.OWN_SOCKETS, *rounds.EDNS),
+                           targets=targets),
+            rounds.Variant("all names, 12 sockets", names, (*rounds.FEW_SOCKETS, *rounds.EDNS), targets=targets),
             rounds.Variant("search list misses, one socket per query", misses, (*rounds.OWN_SOCKETS, *rounds.EDNS))]

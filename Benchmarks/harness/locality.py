@@ -7,10 +7,10 @@ from . import data, rounds
 from .churn import Changes
 from .context import Context
 from .filling import register
-from .report import Spread
+from .report import Spread, Target
 from .rounds import EDNS, FEW_SOCKETS, Variant
 
-LIMIT: float = 1.2
+TARGET = Target(limit=1.2, goal=1.2)
 NETWORKS: int = 1000
 ZONES: int = 3
 INSTANCES_PER_ZONE: int = 4
@@ -50,6 +50,6 @@ def locality(context: Context) -> None:
         if title != "no policy":
             plain, routed = costs["no policy", rate], costs[title, rate]
             ratio = Spread.ratio(routed, plain)
-            context.report.bar(f"locality, {variant.title}: CPU per response over no policy", ratio, LIMIT)
+            context.report.check(f"locality, {variant.title}: CPU per response over no policy", ratio, TARGET)
             rows.append([variant.title, Spread.of(plain), Spread.of(routed), ratio])
     context.report.table("locality: CPU time of a response, us", ["lookup", "no policy", "local", "ratio"], rows)

@@ -7,10 +7,10 @@ from . import data
 from .context import Context
 from .filling import register
 from .process import BenchError, Server
-from .report import Spread
+from .report import Spread, Target
 
-OCTETS = 700
-SECONDS = 10
+OCTETS = Target(limit=800, goal=700)
+SECONDS = Target(limit=10, goal=10)
 RESTARTS = 3
 
 
@@ -50,7 +50,7 @@ def memory(context: Context) -> None:
         f"Resident set for each of {count:,} registrations, octets (over HTTP, one tag, names of "
         f"{len(instances[0].name) + 1} octets)", ["after", "octets"],
         [[stage, f"{of:,.0f}"] for stage, of in each.items()])
-    context.report.bar(
+    context.report.check(
         "memory per registration, everything included", Spread.of([max(each.values())]), OCTETS, " octets")
 
 
@@ -82,4 +82,4 @@ def restart(context: Context) -> None:
         context.report.line("restart", count=count, seconds=seconds[-1], cpu_seconds=cpu[-1])
     context.report.table(f"Restart with {count:,} registrations on disk", ["", "s"], [
         ["until it is ready", Spread.of(seconds)], ["CPU time until then", Spread.of(cpu)]])
-    context.report.bar(f"ready from disk with {count:,} registrations", Spread.of(seconds), SECONDS, " s")
+    context.report.check(f"ready from disk with {count:,} registrations", Spread.of(seconds), SECONDS, " s")

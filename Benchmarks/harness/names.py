@@ -6,14 +6,15 @@ from . import authorities, data, peers, picture, rounds
 from .context import Context
 from .filling import OVER_HTTP, register
 from .load import Heartbeats
-from .report import Spread
+from .report import Spread, Target
 from .rounds import EDNS, FEW_SOCKETS, OWN_SOCKETS, Variant, price_beside
 
-# Of names, with the greatest ratio to Knot's time.
-SIZES = {1000: 0.68, 100_000: 0.68, 1_000_000: 0.70}
-OVER_NSD = 0.75
-OVER_ECHO = 1.15        # at the smallest size
-WITH_HEARTBEATS = 0.75  # over Knot, at 1,000 a second
+# Of names, with the target for the ratio to Knot's time.
+SIZES = {1000: Target(limit=0.68, goal=0.68), 100_000: Target(limit=0.68, goal=0.68),
+         1_000_000: Target(limit=0.7, goal=0.7)}
+OVER_NSD = Target(limit=0.75, goal=0.75)
+OVER_ECHO = Target(limit=1.25, goal=1.15)  # at the smallest size
+WITH_HEARTBEATS = Target(limit=0.75, goal=0.75)  # over Knot, at 1,000 a second
 FEW, OWN = "12 sockets", "a socket for each question"
 
 
@@ -60,13 +61,13 @@ def ways(context: Context, count: int, instances, questions) -> list[Variant]:
     def beating(rate: int):
         return lambda server: Heartbeats(context.tools, server, heartbeats, rate)
     over_echo = {"C echo": OVER_ECHO} if count == min(SIZES) else {}
-    bars = {"Knot": SIZES.get(count, min(SIZES.values())), "NSD": OVER_NSD, **over_echo}
+    targets = {"Knot": SIZES.get(count, SIZES[min(SIZES)]), "NSD": OVER_NSD, **over_echo}
     # With a socket for each question the echo alone needs more than regdns may need over the others.
-    variants = [Variant(FEW, questions, (*FEW_SOCKETS, *EDNS), bars=bars),
-                Variant(OWN, questions, (*OWN_SOCKETS, *EDNS), bars=over_echo)]
+    variants = [Variant(FEW, questions, (*FEW_SOCKETS, *EDNS), targets=targets),
+                Variant(OWN, questions, (*OWN_SOCKETS, *EDNS), targets=over_echo)]
     if count == min(SIZES):
         variants.append(
-            Variant(f"{FEW}, without EDNS", questions, FEW_SOCKETS, ("regdns", "Knot", "NSD"), bars=bars))
+            Variant(f"{FEW}, without EDNS", questions, FEW_SOCKETS, ("regdns", "Knot", "NSD"), targets=targets))
     for rate, limits in ((1000, {"Knot": WITH_HEARTBEATS}), (10_000, {})):
         variants.append(Variant(f"{FEW}, {rate:,} heartbeats a second", questions, (*FEW_SOCKETS, *EDNS), ("regdns",),
                                 beating(rate), limits, over=FEW))

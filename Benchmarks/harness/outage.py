@@ -10,10 +10,10 @@ import time
 
 from . import wire
 from .context import Context
-from .report import Spread
+from .report import ZERO, Spread, Target
 
 MAX_ROUNDS = 3
-MAX_DELAYED_PERCENT = 1
+MAX_DELAYED_PERCENT = Target(limit=1, goal=1)
 DELAY_SECONDS = 0.1
 CLIENT_TIMEOUT_SECONDS = 5
 # An A record for the query name, with a TTL of 60 s.
@@ -101,14 +101,14 @@ def burst(context: Context, stack: contextlib.ExitStack, _seconds: float) -> flo
 
 def outage(context: Context) -> None:
     """Section `outage`. Each round starts new servers, which know nothing about their upstreams."""
-    for what, measure, limit, unit in (
+    for what, measure, target, unit in (
         ("lookups over 100 ms slower with one of two upstreams down", dead_upstream, MAX_DELAYED_PERCENT, " %"),
-        ("other names that fail while a dead zone gets 1,000 new names per second", dead_zone, 0, ""),
-        ("names that fail in a burst of 2,000 to an upstream that takes 0.3 s", burst, 0, ""),
+        ("other names that fail while a dead zone gets 1,000 new names per second", dead_zone, ZERO, ""),
+        ("names that fail in a burst of 2,000 to an upstream that takes 0.3 s", burst, ZERO, ""),
     ):
         context.say(f"outage: {what}")
         values = []
         for _ in range(min(context.rounds, MAX_ROUNDS)):
             with contextlib.ExitStack() as stack:
                 values.append(measure(context, stack, 1 if context.quick else 10))
-        context.report.bar(f"outage: {what}", Spread.of(values), limit, unit)
+        context.report.check(f"outage: {what}", Spread.of(values), target, unit)

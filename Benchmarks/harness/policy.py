@@ -4,10 +4,10 @@ from dataclasses import dataclass
 
 from . import data, rounds
 from .context import Context
-from .report import Spread
+from .report import Spread, Target
 from .rounds import EDNS, FEW_SOCKETS, Variant
 
-LIMIT = 1.2
+TARGET = Target(limit=1.2, goal=1.2)
 
 
 @dataclass(frozen=True)
@@ -59,6 +59,6 @@ def policy(context: Context) -> None:
     for case, pair in zip(CASES, pairs, strict=True):
         plain, routed = ([rounds.cost(burst) for burst in bursts[variant.title]["regdns"]] for variant in pair)
         ratio = Spread.ratio(routed, plain)
-        context.report.bar(f"policy, {case.title}: CPU per response over no policy", ratio, LIMIT)
+        context.report.check(f"policy, {case.title}: CPU per response over no policy", ratio, TARGET)
         rows.append([case.title, Spread.of(plain), Spread.of(routed), ratio])
     context.report.table("policy: CPU time of a response, us", ["service", "no policy", "policy", "ratio"], rows)

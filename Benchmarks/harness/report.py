@@ -1,4 +1,4 @@
-"""Results: JSON lines as they come, tables and bars at the end."""
+"""Results: JSON lines as they come, tables and targets at the end."""
 import json
 import statistics
 import time
@@ -27,6 +27,43 @@ class Spread:
         return f"{self.median:.{digits}f} ({self.low:.{digits}f}-{self.high:.{digits}f})"
 
 
+@dataclass(frozen=True)
+class Target:
+    """The highest values for the median of a row. Exceeding the limit fails the run; missing the goal does not."""
+    limit: float
+    goal: float
+
+    def __post_init__(self) -> None:
+        if self.goal > self.limit:
+            raise ValueError(f"the goal {self.goal} is above the limit {self.limit}")
+
+
+# For counts of lost or failed queries.
+ZERO = Target(limit=0, goal=0)
+
+
+@dataclass(frozen=True)
+class Result:
+    """A measurement and its target."""
+    what: str
+    measured: Spread
+    target: Target
+    unit: str
+
+    @property
+    def meets_limit(self) -> bool:
+        return self.measured.median <= self.target.limit
+
+    @property
+    def meets_goal(self) -> bool:
+        return self.measured.median <= self.target.goal
+
+    def cells(self) -> list[str]:
+        return [self.what, f"{self.measured}{self.unit}",
+                f"{self.target.limit:g}{self.unit}", "met" if self.meets_limit else "**EXCEEDED**",
+                f"{self.target.goal:g}{self.unit}", "met" if self.meets_goal else "missed"]
+
+
 class Report:
     def __init__(self, directory: Path, quick: bool):
         directory.mkdir(parents=True, exist_ok=True)
@@ -35,7 +72,7 @@ class Report:
         self.picture = directory / f"{stamp}.svg"
         self.quick = quick
         self.parts: list[str] = []
-        self.bars: list[dict] = []
+        self.results: list[Result] = []
         self.broken: list[str] = []
 
     def line(self, kind: str, **data) -> None:
@@ -50,12 +87,12 @@ class Report:
         lines += ["| " + " | ".join(map(str, row)) + " |" for row in rows]
         self.parts.append("\n".join(lines))
 
-    def bar(self, what: str, measured: Spread, limit: float, unit: str = "") -> None:
-        """A bar holds when the median does not exceed it."""
-        self.bars.append({"what": what, "measured": f"{measured}{unit}", "limit": f"{limit:g}{unit}",
-                          "holds": measured.median <= limit})
-        self.line("bar", what=what, median=measured.median, low=measured.low, high=measured.high, limit=limit,
-                  unit=unit.strip(), holds=measured.median <= limit)
+    def check(self, what: str, measured: Spread, target: Target, unit: str = "") -> None:
+        """Records whether the median meets the limit and the goal."""
+        result = Result(what, measured, target, unit)
+        self.results.append(result)
+        self.line("target", what=what, median=measured.median, low=measured.low, high=measured.high, unit=unit.strip(),
+                  limit=target.limit, goal=target.goal, meets_limit=result.meets_limit, meets_goal=result.meets_goal)
 
     def failed(self, section: str, why: str) -> None:
         self.broken.append(f"{section}: {why}")
@@ -63,16 +100,17 @@ class Report:
 
     def finish(self) -> int:
         """Prints everything; returns the exit status."""
-        if self.bars:
-            verdict = {True: "pass", False: "FAIL"}
-            rows = [[bar["what"], bar["measured"], bar["limit"], verdict[bar["holds"]]] for bar in self.bars]
-            self.table("Bars", ["what", "measured: median (range)", "at most", "result"], rows)
+        if self.results:
+            self.table("Limits and goals", ["what", "measured: median (range)", "limit", "result", "goal", "result"],
+                       [result.cells() for result in self.results])
         for failure in self.broken:
             self.parts.append(f"**not measured** - {failure}")
-        missed = sum(not bar["holds"] for bar in self.bars)
-        summary = f"{len(self.bars) - missed} bars hold, {missed} missed, {len(self.broken)} sections failed"
+        exceeded = sum(not result.meets_limit for result in self.results)
+        missed = sum(not result.meets_goal for result in self.results)
+        summary = (f"Limits: {len(self.results) - exceeded} met, {exceeded} exceeded. "
+                   f"Goals: {len(self.results) - missed} met, {missed} missed. Failed sections: {len(self.broken)}.")
         if self.quick:
-            summary += "; a quick run only shows that the harness works: its figures and bars mean nothing"
+            summary += " A quick run only shows that the harness works: its results mean nothing."
         self.parts.append(summary)
         self.parts.append(f"Every burst: {self.lines}")
         text = "\n\n".join(self.parts) + "\n"
@@ -80,4 +118,4 @@ class Report:
         print(text)
         if self.broken:
             return 2
-        return 1 if missed and not self.quick else 0
+        return 1 if exceeded and not self.quick else 0

@@ -6,7 +6,7 @@ from pathlib import Path
 
 from .context import Context
 from .process import Server
-from .report import Spread
+from .report import Spread, Target
 
 # The load tool never waits; with less of its CPU than this, others had it, and the server waited for questions instead
 # of being saturated. Such a burst is repeated, twice at most, and not for ever on a machine that is always busy.
@@ -30,8 +30,8 @@ class Variant:
     servers: tuple[str, ...] = ()
     # What goes on beside the questions: made for each burst, entered before it and left after it.
     beside: Callable[[Server], contextlib.AbstractContextManager] | None = None
-    # The greatest ratio to each server's time, by its name.
-    bars: dict[str, float] = field(default_factory=dict)
+    # The target for the ratio to each server's time, by its name.
+    targets: dict[str, Target] = field(default_factory=dict)
     # The title of the variant whose times of the others count here; its own when it is empty.
     over: str = ""
 
@@ -104,7 +104,7 @@ def ratios(bursts: Bursts, variant: Variant) -> dict[str, Spread]:
 
 
 def write_table(context: Context, title: str, variants: list[Variant], bursts: Bursts) -> None:
-    """CPU time of all variants, and their bars."""
+    """CPU time of all variants, and their targets."""
     names = list(dict.fromkeys(name for of in bursts.values() for name in of))
     rows = []
     for variant in variants:
@@ -114,8 +114,9 @@ def write_table(context: Context, title: str, variants: list[Variant], bursts: B
         for name, ratio in over.items():
             context.report.line("ratio", title=title, variant=variant.title, over=name, median=ratio.median,
                                 low=ratio.low, high=ratio.high)
-            if name in variant.bars:
-                context.report.bar(f"{title}, {variant.title}: CPU per answer over {name}", ratio, variant.bars[name])
+            if name in variant.targets:
+                context.report.check(f"{title}, {variant.title}: CPU per answer over {name}", ratio,
+                                     variant.targets[name])
     context.report.table(
         f"{title}: CPU time of an answer, us",
         ["questions", *names, *(f"over {name}" for name in names if name != "regdns"), "octets"], rows)

@@ -4,10 +4,11 @@ import contextlib
 from . import authorities, data, rounds
 from .context import Context
 from .filling import register
+from .report import Target
 from .rounds import EDNS, FEW_SOCKETS, Variant
 
 SIZES = (1, 50, 1000)
-BARS = {50: {"NSD": 0.6, "Knot": 0.4}}
+TARGETS = {50: {"NSD": Target(limit=0.6, goal=0.6), "Knot": Target(limit=0.4, goal=0.4)}}
 # What one answer over UDP with EDNS 1232 holds of addresses.
 WHOLE_OVER_UDP = 70
 
@@ -26,7 +27,7 @@ def service(context: Context) -> None:
             questions = data.write(context.file(f"service-{count}-{rrtype}"), [f"{names[count]} {rrtype} 0 {count}\n"])
             title = f"{count:,} instance{'s' if count > 1 else ''}, {rrtype} over {'UDP' if over_udp else 'TCP'}"
             options = (*FEW_SOCKETS, *EDNS) if over_udp else ("-t", "-c", 4, "-w", 16)
-            variants.append(Variant(title, questions, options, bars=BARS.get(count, {})))
+            variants.append(Variant(title, questions, options, targets=TARGETS.get(count, {})))
     with contextlib.ExitStack() as stack:
         servers = authorities.start(context, stack, data.zone_of(instances, context.file("service.zone"), records))
         register(context, servers["regdns"], instances)

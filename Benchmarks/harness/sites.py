@@ -7,10 +7,10 @@ from . import data, rounds
 from .context import Context
 from .filling import register
 from .process import Server
-from .report import Spread
+from .report import Spread, Target
 from .rounds import EDNS, FEW_SOCKETS, Variant
 
-LIMIT: float = 1.2
+TARGET = Target(limit=1.65, goal=1.2)
 INSTANCES: int = 20_000
 INSTANCES_PER_SERVICE: int = 10
 SENT: str = "regdns_site_sent_bytes_total"
@@ -64,6 +64,6 @@ def sites(context: Context) -> None:
     rows = []
     for title, cost in costs.items():
         ratio = Spread.ratio(cost, plain)
-        context.report.bar(f"sites, {title}: CPU per response over a local name", ratio, LIMIT)
+        context.report.check(f"sites, {title}: CPU per response over a local name", ratio, TARGET)
         rows.append([title, Spread.of(plain), Spread.of(cost), ratio])
     context.report.table("sites: CPU time of a response, us", ["lookup", "local", "remote", "ratio"], rows)

@@ -4,10 +4,10 @@ import contextlib
 from . import authorities, data, rounds
 from .context import Context
 from .filling import register
-from .report import Spread
+from .report import Spread, Target
 from .rounds import EDNS, FEW_SOCKETS, Variant
 
-OVER_UDP = 0.5
+OVER_UDP = Target(limit=0.5, goal=0.5)
 
 
 def tcp(context: Context) -> None:
@@ -26,5 +26,5 @@ def tcp(context: Context) -> None:
         ratio = Spread.ratio(*([rounds.cost(burst) for burst in bursts[way.title][name]] for way in (pipelined, udp)))
         rows.append([name, ratio])
         if name == "regdns":
-            context.report.bar("CPU per answer over pipelined TCP, one record, over own UDP", ratio, OVER_UDP)
+            context.report.check("CPU per answer over pipelined TCP, one record, over own UDP", ratio, OVER_UDP)
     context.report.table("TCP over UDP", ["", "ratio"], rows)

@@ -12,13 +12,13 @@ from . import data, wire
 from .context import Context
 from .filling import register
 from .process import BenchError, Server, end
-from .report import Spread
+from .report import ZERO, Spread, Target
 from .rounds import EDNS
 
 MAX_ROUNDS = 3
 # CPU time per record for a zone ten times as large. Quadratic time gives 10, and CPU cache misses somewhat over 1.
-MAX_GROWTH = 2
-MAX_LATENCY_MS = 10
+MAX_GROWTH = Target(limit=2, goal=2)
+MAX_LATENCY_MS = Target(limit=10, goal=10)
 QUERIES_PER_SECOND = 5000
 WARM_UP_SECONDS = 0.2
 TIMEOUT_SECONDS = 120
@@ -51,9 +51,9 @@ def transfer(context: Context) -> None:
     for phase in PHASES:
         title, own = f"transfer of {large:,} records, {phase}", samples[large, phase]
         growth = Spread.ratio(own["cpu_us"], samples[sizes[0], phase]["cpu_us"])
-        context.report.bar(f"{title}: CPU per record over that with {sizes[0]:,}", growth, MAX_GROWTH)
-        context.report.bar(f"{title}: 99th percentile query latency", Spread.of(own["p99_ms"]), MAX_LATENCY_MS, " ms")
-        context.report.bar(f"{title}: lost queries in all rounds", Spread.of([sum(own["lost"])]), 0)
+        context.report.check(f"{title}: CPU per record over that with {sizes[0]:,}", growth, MAX_GROWTH)
+        context.report.check(f"{title}: 99th percentile query latency", Spread.of(own["p99_ms"]), MAX_LATENCY_MS, " ms")
+        context.report.check(f"{title}: lost queries in all rounds", Spread.of([sum(own["lost"])]), ZERO)
 
 
 def measure(context: Context, size: int) -> dict[str, dict[str, float]]:

@@ -9,12 +9,12 @@ from .context import Context
 from .doors import DOORS
 from .filling import LEASE
 from .process import BenchError, Server
-from .report import Spread
+from .report import Spread, Target
 
 HEARTBEATS = 4          # of each instance, so that the handshakes of TLS weigh little
 SHORT_LEASE = 5
 EXPIRING_ROUNDS = 3     # they have to wait
-OVER_MEMORY = 2.0
+OVER_MEMORY = Target(limit=2, goal=2)
 KINDS = {"memory": {}, "disk": {}, "memory, TLS": {"tls": True}, "disk, TLS": {"tls": True}}
 
 
@@ -50,7 +50,7 @@ def writes(context: Context) -> None:
             ratio = Spread.ratio(of["disk"], of["memory"])
             rows.append([door.title, what, *map(Spread.of, of.values()), ratio])
             if what != "expiry":
-                context.report.bar(f"{door.title}: a {what} kept on disk over one in memory", ratio, OVER_MEMORY)
+                context.report.check(f"{door.title}: a {what} kept on disk over one in memory", ratio, OVER_MEMORY)
     context.report.table("CPU time of a write, us", ["API", "", *KINDS, "disk over memory"], rows)
 
 

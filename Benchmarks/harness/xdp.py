@@ -15,7 +15,7 @@ from .context import Context
 from .load import Tools
 from .peers import knot
 from .process import BenchError, Server, free_port
-from .report import Spread
+from .report import Spread, Target
 from .rounds import EDNS, FEW_SOCKETS, OWN_SOCKETS
 
 sys.path.append(str(Path(__file__).parents[2] / "Tests" / "Conformance" / "lab"))
@@ -24,7 +24,7 @@ from netns_lab import enter, new_namespace  # noqa: E402
 REGDNS, REGDNS_XDP, KNOT, KNOT_XDP = KINDS = ("regdns", "regdns with --dns-xdp", "Knot", "Knot in XDP mode")
 LOADS = {"12 sockets": FEW_SOCKETS, "one socket per query": OWN_SOCKETS,
          "5,000 queries per second": (*OWN_SOCKETS, "-r", 5000)}
-MAX_RATIO_TO_KNOT_XDP = 0.9
+MAX_RATIO_TO_KNOT_XDP = Target(limit=0.9, goal=0.9)
 
 
 class ToolsElsewhere(Tools):
@@ -142,7 +142,7 @@ def measure(context: Context, tools: Tools, servers: dict, questions: Path) -> N
             over_knot.append([load, ratio, both])
             # At a low rate, the cost is that of waking a thread for each query.
             if not is_paced:
-                context.report.bar(f"xdp, {load}: CPU per query over {KNOT_XDP}", ratio, MAX_RATIO_TO_KNOT_XDP)
+                context.report.check(f"xdp, {load}: CPU per query over {KNOT_XDP}", ratio, MAX_RATIO_TO_KNOT_XDP)
     context.report.table("AF_XDP over veth: CPU time per query over regdns on ordinary sockets",
                          ["load", "server", "server only", "server and client"], over_sockets)
     if over_knot:

@@ -2,7 +2,9 @@
 from . import data, peers
 from .context import Context
 from .process import BenchError, Server
-from .report import Spread
+from .report import Spread, Target
+
+OVER_KNOT = Target(limit=2, goal=2)
 
 
 def zones(context: Context) -> None:
@@ -34,7 +36,7 @@ def zones(context: Context) -> None:
          ["CPU s, the zone alone", *(Spread.of(net[which]) for which in times), ratio],
          ["RSS with the zone, MiB", *(Spread.of(sizes[which]["full"]) for which in times), ""],
          ["RSS with three records, MiB", *(Spread.of(sizes[which]["empty"]) for which in times), ""]])
-    context.report.bar(f"CPU time to load a zone of {records:,} records over knot's", ratio, 2.0)
+    context.report.check(f"CPU time to load a zone of {records:,} records over knot's", ratio, OVER_KNOT)
 
 
 def load(context: Context, which: str, folder, records: int) -> tuple[float, int]:
