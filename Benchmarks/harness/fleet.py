@@ -2,7 +2,9 @@
 
 import contextlib
 import importlib
+import json
 import sys
+import urllib.request
 from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
@@ -20,6 +22,9 @@ clients = importlib.import_module("fleet")
 
 MEMORY_INSTANCES = 20_000
 REDEPLOYMENTS = 4
+RESTART_INSTANCES = 5_000
+REDEPLOYMENTS_BEFORE_RESTART = 48
+OVER_RUNNING_SERVER = Target(limit=1, goal=1)
 # Consul's cost per report grows with the checks on its agent, so this is the size of one machine and not of the fleet.
 RENEWED_INSTANCES = 20
 RENEWALS_PER_INSTANCE = 500
@@ -128,6 +133,35 @@ def redeployments(context: Context) -> None:
                          ["redeployment", "bytes", "of which change history", "and tombstones"], rows)
 
 
+def restart(context: Context) -> None:
+    count, deployments = (200, 2) if context.quick else (RESTART_INSTANCES, REDEPLOYMENTS_BEFORE_RESTART)
+    options = ("--data-dir", str(context.starter.room("fleet-data")))
+    rows = []
+
+    def measure(server: Server, stage: str, deployment: int) -> float:
+        """Returns `VmRSS` in MiB."""
+        at_rest(server)
+        mib = {field: server.rss_kib(field) / 1024 for field in ("VmRSS", "RssAnon", "VmHWM")}
+        check_deployed(server, count - 1, deployment)
+        context.say(f"fleet: {mib['VmRSS']:.1f} MiB {stage}")
+        context.report.line("fleet", workload="restart", stage=stage, count=count, mib=mib)
+        rows.append([stage, *(f"{value:.1f}" for value in mib.values())])
+        return mib["VmRSS"]
+
+    with context.starter.regdns(*options) as server:
+        Call(clients.nomad_catalog_registration).send(context, server, count)
+        measure(server, "at first", 0)
+        for deployment in range(1, deployments + 1):
+            redeployment_call(deployment).send(context, server, 2 * count)
+        running = measure(server, f"after {deployments} redeployments", deployments)
+    with context.starter.regdns(*options) as server:
+        restarted = measure(server, "after a restart", deployments)
+    context.report.table(f"Resident memory with {count:,} Nomad instances and a data directory, MiB",
+                         ["", "resident", "of which anonymous", "peak"], rows)
+    context.report.check(f"fleet: resident memory after a restart, over that after {deployments} redeployments",
+                         Spread.ratio([restarted], [running]), OVER_RUNNING_SERVER)
+
+
 def renewals(context: Context) -> None:
     count, repeats = RENEWED_INSTANCES, 50 if context.quick else RENEWALS_PER_INSTANCE
     with contextlib.ExitStack() as stack:
@@ -168,4 +202,14 @@ def check_resolves(server: Server, n: int) -> None:
         raise BenchError(f"{name} has {found} addresses, expected {clients.INSTANCES_PER_SERVICE}")
 
 
-WORKLOADS = {"memory": memory, "redeployments": redeployments, "renewals": renewals}
+def check_deployed(server: Server, n: int, deployment: int) -> None:
+    """Checks that the service of instance `n` has exactly the instances of that deployment."""
+    check_resolves(server, n)
+    service, first = clients.service(n), n - n % clients.INSTANCES_PER_SERVICE
+    with urllib.request.urlopen(f"http://127.0.0.1:{server.http}/v1/catalog/service/{service}", timeout=10) as response:
+        found = {instance["ServiceID"] for instance in json.load(response)}
+    if found != {clients.nomad_id(first + k, deployment) for k in range(clients.INSTANCES_PER_SERVICE)}:
+        raise BenchError(f"{service} does not have the instances of deployment {deployment}")
+
+
+WORKLOADS = {"memory": memory, "redeployments": redeployments, "restart": restart, "renewals": renewals}
