@@ -20,6 +20,7 @@ from harness.cachemiss import cachemiss  # noqa: E402
 from harness.checks import checks  # noqa: E402
 from harness.churn import churn  # noqa: E402
 from harness.context import Context  # noqa: E402
+from harness.deployment import WORKLOADS as DEPLOYMENT_WORKLOADS, deployment  # noqa: E402
 from harness.discovery import WORKLOADS as DISCOVERY_WORKLOADS, discovery  # noqa: E402
 from harness.dnssec import dnssec  # noqa: E402
 from harness.encrypted import encrypted  # noqa: E402
@@ -56,9 +57,9 @@ ROOT = Path(__file__).resolve().parent.parent
 SECTIONS = {section.__name__: section for section in (
     alternatives, names, service, policy, locality, sites, missing, tcp, forward, cachemiss, outage, encrypted, hosts,
     dnssec, transfer, churn, heartbeats, etcd, writes, history, apply,
-    eureka, discovery, fleet, memory, restart, fresh, zones, checks, growth, gossip,
+    eureka, discovery, deployment, fleet, memory, restart, fresh, zones, checks, growth, gossip,
     xdp, kubernetes)}
-WORKLOADS = {"discovery": DISCOVERY_WORKLOADS, "fleet": FLEET_WORKLOADS}
+WORKLOADS = {"discovery": DISCOVERY_WORKLOADS, "deployment": DEPLOYMENT_WORKLOADS, "fleet": FLEET_WORKLOADS}
 # Without them a run takes about half an hour, and needs no root.
 ON_DEMAND = {"growth", "gossip", "xdp", "kubernetes"}
 
@@ -70,11 +71,13 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--quick", action="store_true", help="one small round, to see that the harness works")
     parser.add_argument("--rounds", type=int, default=5, help="interleaved rounds (default 5)")
     parser.add_argument("--size", type=int, choices=SIZES, help="section names: only with so many (default all)")
-    parser.add_argument("--workload", action="append", default=[], choices=DISCOVERY_WORKLOADS | FLEET_WORKLOADS,
-                        help="sections discovery and fleet: only this workload; repeat for more (default all)")
+    parser.add_argument("--workload", action="append", default=[],
+                        choices=DISCOVERY_WORKLOADS | DEPLOYMENT_WORKLOADS | FLEET_WORKLOADS,
+                        help="sections discovery, deployment and fleet: only this workload; repeat for more "
+                             "(default all)")
     parser.add_argument("--no-peers", action="store_true", help="sections discovery and fleet: skip Consul and nginx")
     parser.add_argument("--baseline", metavar="BINARY",
-                        help="section discovery: an older regdns to compare Eureka's list and memory with")
+                        help="sections discovery and deployment: an older regdns to compare with")
     parser.add_argument("--seconds", type=float, default=0.8, help="measured part of a burst (default 0.8)")
     parser.add_argument("--limit", type=int, default=60, help="the run ends after so many minutes (default 60)")
     parser.add_argument("--regdns", default=os.environ.get("REGDNS"), help="the binary (default $REGDNS)")

@@ -13,7 +13,7 @@ import xml.etree.ElementTree
 from pathlib import Path
 
 sys.dont_write_bytecode = True
-from harness import checks, data, filling, h2, picture, rounds, wire  # noqa: E402
+from harness import checks, data, deployment_load, filling, h2, picture, rounds, wire  # noqa: E402
 from harness.process import BenchError  # noqa: E402
 from harness.report import ZERO, Report, Result, Spread, Target  # noqa: E402
 
@@ -91,6 +91,20 @@ class Targets(unittest.TestCase):
             self.assertIn(expected, text)
         self.assertEqual([(line["limit"], line["meets_limit"], line["goal"], line["meets_goal"]) for line in lines],
                          [(2, True, 1, True), (2, True, 1, False), (2, False, 1, False)])
+
+
+class DeploymentResponses(unittest.TestCase):
+    def test_a_response_has_every_instance_or_is_a_truncated_sample(self) -> None:
+        for numbers, truncated, rcode, is_correct in (
+                ([0, 1, 2], False, 0, True), ([1], True, 0, True), ([1], False, 0, False), ([], True, 0, False),
+                ([1, 3], True, 0, False), ([0, 1, 2, 3], False, 0, False), ([0, 1, 2], False, 2, False)):
+            for rrtype, rdata in (("A", lambda n: bytes((10, 0, 0, n))),
+                                  ("SRV", lambda n: struct.pack(">HHH", 10, 100, 1024 + n) + b"\0")):
+                records = frozenset(wire.Record(b"", wire.TYPES[rrtype], 1, rdata(n)) for n in numbers)
+                response = wire.Answer(rcode, True, truncated, records, frozenset(), frozenset(), True, 0)
+                with self.subTest(rrtype=rrtype, numbers=numbers, truncated=truncated, rcode=rcode), \
+                        contextlib.nullcontext() if is_correct else self.assertRaises(BenchError):
+                    deployment_load.check_response("web", rrtype, response, data.single_service(3))
 
 
 class Messages(unittest.TestCase):

@@ -18,9 +18,9 @@ class Context:
     seconds: float
     quick: bool
     size: int | None    # of the sizes of section `names`, the only one
-    workloads: list[str]    # of sections `discovery` and `fleet`; empty for all
+    workloads: list[str]    # of sections `discovery`, `deployment` and `fleet`; empty for all
     with_peers: bool        # whether those sections run Consul and nginx
-    baseline: str | None    # an older regdns for section `discovery`
+    baseline: str | None    # an older regdns for sections `discovery` and `deployment`
     repeats_left: int = 0
 
     def say(self, text: str) -> None:

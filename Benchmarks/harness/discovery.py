@@ -4,7 +4,7 @@ import contextlib
 import functools
 import os
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from . import data, eureka, peers
@@ -81,13 +81,13 @@ class Servers:
         self.context, self.stack = context, stack
         self.files = context.starter.room("responses")
 
-    def start(self, binary: str | None = None) -> Server:
+    def start(self, binary: str | None = None, options: Sequence[str] = ()) -> Server:
         starter = self.context.starter
         if binary:
             starter = Starter(
                 starter.directory, binary, starter.regdns_options, starter.cpu
             )
-        return self.stack.enter_context(starter.regdns())
+        return self.stack.enter_context(starter.regdns(*options))
 
     @functools.cached_property
     def regdns(self) -> Client:
@@ -258,7 +258,6 @@ def scale(servers: Servers) -> Iterator[Row]:
         (consul, "/v1/health/state/critical", GROWTH),
         (consul, "/v1/catalog/nodes", GROWTH),
         (consul, "/v1/catalog/services", None),
-        (consul, "/ui/", None),
     ):
         reads = {service: get(path.format(instance_of(service).service))}
         small_bytes, large_bytes = (
@@ -348,6 +347,13 @@ WORKLOADS: dict[str, Callable[[Servers], Iterator[Row]]] = {
 
 def discovery(context: Context) -> None:
     """Section `discovery`."""
+    run_workloads(context, "discovery", WORKLOADS, f"CPU time per operation, with {SIZE:,} instances unless noted")
+
+
+def run_workloads(
+    context: Context, section: str, workloads: Mapping[str, Callable[[Servers], Iterable[Row]]], title: str
+) -> None:
+    """Measures the rows of the selected workloads, and writes their table."""
     table: list[list[object]] = []
     with contextlib.ExitStack() as stack:
         if context.tools.cpu is not None:
@@ -355,11 +361,11 @@ def discovery(context: Context) -> None:
             stack.callback(os.sched_setaffinity, 0, os.sched_getaffinity(0))
             os.sched_setaffinity(0, {context.tools.cpu})
         servers = Servers(context, stack)
-        for name in context.selected(WORKLOADS):
+        for name in context.selected(workloads):
             began = time.monotonic()
-            for row in WORKLOADS[name](servers):
-                table += run(context, row)
-            context.say(f"discovery, {name}: {time.monotonic() - began:.0f} s")
+            for row in workloads[name](servers):
+                table += run(context, section, row)
+            context.say(f"{section}, {name}: {time.monotonic() - began:.0f} s")
     head = [
         "workload",
         "response bytes",
@@ -368,14 +374,11 @@ def discovery(context: Context) -> None:
         "its result",
         "ratio",
     ]
-    context.report.table(
-        f"discovery: CPU time per operation, with {SIZE:,} instances unless noted",
-        head,
-        table,
-    )
+    if table:
+        context.report.table(f"{section}: {title}", head, table)
 
 
-def run(context: Context, row: Row) -> list[list[object]]:
+def run(context: Context, section: str, row: Row) -> list[list[object]]:
     """Measures a row in rounds, records its targets, and returns its lines of the table."""
     measurements: dict[str, Measurement] = {
         "regdns": functools.partial(row.measure, row.client)
@@ -386,7 +389,7 @@ def run(context: Context, row: Row) -> list[list[object]]:
     for index in range(min(context.rounds, row.max_rounds)):
         for name in names[index % len(names) :] + names[: index % len(names)]:
             samples[name].append(measurements[name]())
-    context.report.line("discovery", workload=row.title, unit=row.unit, samples=samples)
+    context.report.line(section, workload=row.title, unit=row.unit, samples=samples)
     medians = {
         name: f"{Spread.of(values).median:,.1f} {row.unit}"
         for name, values in samples.items()
@@ -404,6 +407,6 @@ def run(context: Context, row: Row) -> list[list[object]]:
     for name, (_, target) in row.references.items():
         ratio = Spread.ratio(samples["regdns"], samples[name])
         if target:
-            context.report.check(f"discovery: {row.title}, over {name}", ratio, target)
+            context.report.check(f"{section}: {row.title}, over {name}", ratio, target)
         lines.append([*start, name, medians[name], ratio])
     return lines or [start + [""] * 3]

@@ -68,6 +68,13 @@ class Tools:
         process.terminate()
         return self.right(server, self._finish("dnsload", process, 30))
 
+    def count_failures(self, server: Server, process: subprocess.Popen[str]) -> tuple[int, int]:
+        """Waits for dnsload, and returns how many queries succeeded and how many failed. A query fails if it gets
+        another RCODE, or no response within a second. Any other wrong response is an error."""
+        burst = self._finish("dnsload", process, 30)
+        self.right(server, burst | {"bad_rcode": 0})
+        return burst["ok"], burst["bad_rcode"] + burst["lost"]
+
     @staticmethod
     def right(server: Server, burst: dict) -> dict:
         server.check()
