@@ -84,8 +84,8 @@ def zone_of(instances: list[Instance], path: Path, more: Iterable[str] = ()) -> 
 
 
 def records_of_service(name: str, instances: list[Instance]) -> list[str]:
-    """A name with the addresses and SRV records of all; equal weights share 100, rounded down, as SkyDNS has it."""
-    weight = 100 // len(instances)
+    """A name with the addresses and SRV records of all; equal weights share 100, rounded down but never to 0."""
+    weight = max(1, 100 // len(instances))
     return [f"{name}. IN A {i.address}\n{name}. IN SRV 10 {weight} {i.port} {i.name}.\n" for i in instances]
 
 
