@@ -228,3 +228,23 @@ class Crashes(ChangeTest):
 
     def test_watch_with_redis(self):
         self.check_watch("redis")
+
+
+class OneInstance(ChangeTest):
+    def test_a_command_for_one_instance_does_not_list_its_service(self):
+        node = self.server()
+        for number in (1, 2):
+            node.register("web", f"10.0.0.{number}:80", instance_id=f"w{number}")
+        output(node, "policy", "web", "--weighted")
+        listed = next(instance for instance in output(node, "get", "web") if instance["id"] == "w1")
+        lists = 'regdns_http_requests_total{operation="ListInstances",code="200"}'
+        self.assertEqual(node.metric(lists), 1)
+        self.assertEqual(output(node, "get", "web/w1"), [listed])
+        # The argument could also be the name of a service, which has no instances here.
+        self.assertEqual(node.metric(lists), 2)
+        for name, *options in (("set", "--weight", 3), ("drain",), ("undrain",), ("delete",)):
+            output(node, name, "web/w1", *options)
+            self.assertEqual(node.metric(lists), 2, name)
+        self.assertIn("web/w2", run(node, "delete", "web/w3").stderr)
+        self.assertEqual(run(node, "delete", "other/w2").returncode, 1)
+        self.assertEqual(node.addresses("web"), ["10.0.0.2"])

@@ -73,10 +73,8 @@ extension RegdnsClient {
         if !tags.isEmpty { query.append("tags=" + tags.map(PercentEncoding.part).joined(separator: ",")) }
         // Without a status filter, the server would omit instances that are not up.
         query.append("status=\(PercentEncoding.part(status?.rawValue ?? "ALL"))")
-        let path =
-            "/api/v1/instances?" + query.joined(separator: "&") + "&fields=service_name,ttl,status,metadata,"
-            + "last_heartbeat,tags,priority,weight,text,ttl_answer,dns,dns_reason"
-        var (reply, link) = try await send(path + ",dns_names,checks,health,owner_status")
+        let path = "/api/v1/instances?" + query.joined(separator: "&") + "&fields=\(basicFields),dns,dns_reason"
+        var (reply, link) = try await send(path + ",dns_names,\(healthFields)")
         // Older servers reject the fields that they do not know, and some nodes may not have been upgraded.
         if reply.status == 400 { (reply, link) = try await send(path + ",dns_names") }
         if reply.status == 400 { (reply, link) = try await send(path) }
@@ -92,6 +90,20 @@ extension RegdnsClient {
         if Self.isGone(reply) { return nil }
         return ServiceInstance(try link.document(reply))
     }
+
+    /// Returns an instance with the fields that it has in a list, or nil if there is none.
+    ///
+    /// - Parameter withDNS: Whether to include its names and its share of the responses. Under a routing policy, the
+    ///   server must read the whole service for that.
+    package func listedInstance(_ id: String, withDNS: Bool) async throws(RegdnsError) -> ServiceInstance? {
+        let fields: String = "\(Self.basicFields),\(Self.healthFields)" + (withDNS ? ",dns,dns_reason,dns_names" : "")
+        let (reply, link) = try await servers.send(.GET, path(id) + "?fields=" + fields)
+        return Self.isGone(reply) ? nil : ServiceInstance(try link.document(reply))
+    }
+
+    private static let basicFields: String =
+        "service_name,ttl,status,metadata,last_heartbeat,tags,priority,weight,text,ttl_answer"
+    private static let healthFields: String = "checks,health,owner_status"
 
     /// The names of all services that have instances.
     public func services() async throws(RegdnsError) -> [String] {

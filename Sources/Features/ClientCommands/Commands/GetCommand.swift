@@ -45,8 +45,12 @@ struct GetCommand: AsyncParsableCommand {
         var target: InstanceTarget?
         if instances.isEmpty, name.contains("/") {
             let instance = try await InstanceTarget(name).resolved(with: api)
-            instances = instance.matches(
-                among: try await api.instances(service: instance.service, tags: tags, status: status))
+            if tags.isEmpty, status == nil, let found = await instance.instance(from: api, withDNS: true) {
+                instances = [found]
+            } else {
+                instances = instance.matches(
+                    among: try await api.instances(service: instance.service, tags: tags, status: status))
+            }
             target = instance
         }
         if !instances.isEmpty || client.format == .json {

@@ -33,7 +33,7 @@ struct InstanceTarget: Sendable {
         self.tags = tags
     }
 
-    /// Returns the resolved target with the instances of its service. If the argument names no instance, all of it may
+    /// Returns the resolved target with its `candidates`. If the argument names no instance, all of it may
     /// be the name of a service.
     func withCandidates(from api: APIClient) async throws(UserError) -> (InstanceTarget, [ServiceInstance]) {
         let target: InstanceTarget = try await resolved(with: api)
@@ -52,23 +52,25 @@ struct InstanceTarget: Sendable {
         for slash in text.indices where text[slash] == "/" {
             let id = String(text[slash...].dropFirst())
             let target = InstanceTarget(service: String(text[..<slash]), id: id, tags: tags)
-            if !target.named(among: try await api.instances(service: target.service)).isEmpty { return target }
+            if !target.named(among: try await target.candidates(with: api)).isEmpty { return target }
         }
         return self
     }
 
-    /// Returns the service's instances or, if the server cannot list them, the one that the target names. An overfull
+    /// Returns the instance that the target names, or else all of the service. Listing takes longer, and an overfull
     /// node lists nothing, but must be able to delete.
     func candidates(with api: APIClient) async throws(UserError) -> [ServiceInstance] {
-        do throws(UserError) {
-            return try await api.instances(service: service)
-        } catch {
-            guard let id,
-                let instance = try? await api.call({ client throws(RegdnsError) in try await client.instance(id) }),
-                instance.service == service
-            else { throw error }
-            return [instance]
+        if let instance = await instance(from: api) { return [instance] }
+        return try await api.instances(service: service)
+    }
+
+    /// Returns nil unless the target names an instance that the server can return on its own.
+    func instance(from api: APIClient, withDNS: Bool = false) async -> ServiceInstance? {
+        guard let id else { return nil }
+        let instance: ServiceInstance? = try? await api.call { client throws(RegdnsError) in
+            try await client.listedInstance(id, withDNS: withDNS)
         }
+        return instance?.service == service ? instance : nil
     }
 
     /// Runs the writes to the selected instances. Unless the target names one instance, they become one entry of the
