@@ -35,15 +35,6 @@ extension ViewHarness {
         ])
     }
 
-    fileprivate func store(policy text: String) throws {
-        try apply(
-            RoutingPolicy.Part.allCases.map { part in
-                .put(
-                    namespace: Namespace.default.with(.policies), key: RoutingPolicy.key(of: "web", part: part),
-                    value: .bytes(Array(text.utf8)), lease: .permanent)
-            })
-    }
-
     fileprivate func numbers(for zone: Int, _ name: String = "web", _ type: RRType = .a) throws -> [Int] {
         try sendQuery("\(name).skydns.local.", type, tcp: true, client: [192, UInt8(zone), 0, 1]).numbers.sorted()
     }
@@ -189,6 +180,16 @@ struct LocalityTests {
         #expect(try server.numbers(for: 2) == [9_000])
         // The client's region has no healthy instance, so it gets a sample of all.
         #expect(try server.numbers(for: 0).count > 1_000)
+    }
+
+    @Test func anUnhealthyEndpointCountsInEachZoneThatLacksIt() throws {
+        let server = try ViewHarness.located()
+        try server.store(policy: #"{"prefer_local":true,"min_local":60}"#)
+        for zone in 0...1 {
+            try server.place(zone, in: zone)
+            try server.place(10 + zone, in: zone, .critical, host: .ipv4(9))
+        }
+        #expect(try server.numbers(for: 0) == [0, 1] && server.numbers(for: 1) == [0, 1])
     }
 
     @Test func zoneNames() throws {

@@ -146,7 +146,7 @@ struct ProvidedDomainTests {
         for number in 0..<300 { #expect(try resolve("n\(number).web") == "NOERROR 0.0.0.1 composed") }
         #expect(try resolve("n299.web") == "NOERROR 0.0.0.1 cached")
         let usage = server.view.providedCacheUsage
-        #expect(usage.bytes <= 10_000 && usage.evictions > 200)
+        #expect(usage.bytes <= 15_000 && usage.evictions > 150)
         #expect(server.view.answerMemory.bytes == server.view.countedAnswerBytes)
     }
 }

@@ -35,7 +35,7 @@ import Testing
         server.engine.value.stepBudget = AnswerEngine.inlineStepBudget
         let answer = try? server.sendQuery(name, type)
         var deferred: SlowQueryQueue.Priority?
-        if case .slow(let found) = server.engine.value.deferral { deferred = found }
+        if case .slow(let found) = server.engine.value.deferral { deferred = found.priority }
         #expect(deferred == priority)
         #expect((answer == nil) == (priority != nil))
     }
@@ -88,6 +88,51 @@ import Testing
         await eventually("all jobs have run") { log.lines.count == SlowQueryQueue.lowLimit + 3 }
         #expect(log.lines.prefix(4) == ["overflow rejected", "expired rejected", "high ran", "low ran"])
         #expect(queue.counts.rejected == 2)
+    }
+
+    @Test("A service with expensive queries delays another's by one turn, and cannot fill the queue against it")
+    func fairness() async throws {
+        let server = try ViewHarness()
+        let queue = try server.slowQueries()
+        let log = JobLog()
+        let gate = DispatchSemaphore(value: 0)
+        func lane(_ service: String, _ priority: SlowQueryQueue.Priority) -> SlowQueryQueue.Lane {
+            .init(priority: priority, scope: ChangeScope(label: service.utf8))
+        }
+        queue.submit(.low) { _ in gate.wait() }
+        await eventually("the first job runs") { queue.counts.waiting == 0 }
+        for _ in 0..<SlowQueryQueue.highLimit {
+            queue.submit(lane("big", .high)) { if $0 != nil { server.time.advance(500) } }
+        }
+        queue.submit(lane("mid", .high), log.job("high"))
+        queue.submit(lane("mid", .low), log.job("low"))
+        gate.signal()
+        await eventually("the other service's jobs have run") { log.lines.count == 2 }
+        #expect(log.lines.sorted() == ["high ran", "low ran"])
+    }
+
+    @Test("One composition serves the queries that were waiting, but none that came after a change")
+    func backlog() throws {
+        let server = try Self.populatedView()
+        func count(queuedAt: UInt64) throws -> [Int] {
+            server.engine.value.backlog.queuedAt = queuedAt
+            return [
+                try server.sendQuery("big.skydns.local", .aaaa, tcp: true).answers.count, Int(server.composedCount),
+            ]
+        }
+        let early = server.view.changeCount
+        #expect(try count(queuedAt: early) == [100, 1])
+        try server.delete("/skydns/local/skydns/big/i1")
+        #expect(try count(queuedAt: early) == [100, 1])
+        #expect(try count(queuedAt: server.view.changeCount) == [99, 2])
+        // Other responses fill the memory for these.
+        let others = BacklogResponses.maxBytes / 2_800
+        for number in 0..<others {
+            try server.put("/skydns/local/skydns/big/i0", #"{"host":"fd00::1:\#(number)"}"#)
+            server.engine.value.backlog.queuedAt = server.view.changeCount
+            _ = try server.sendQuery("*.big.skydns.local", .aaaa)
+        }
+        #expect(try count(queuedAt: early) == [99, others + 3])
     }
 
     private final class JobLog: Sendable {

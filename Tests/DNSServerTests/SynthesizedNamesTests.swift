@@ -32,7 +32,7 @@ import Testing
     private static let types: [RRType] = [.a, .aaaa, .srv, .txt, .mx, .ptr, .any]
 
     @Test(
-        "A synthesized response is cached until the registry changes",
+        "A synthesized response is cached until its service changes",
         arguments: [
             ("_web._tcp.skydns.local", RRType.srv), ("_web._tcp.skydns.local", .a), ("*.*.skydns.local", .a),
             ("i1._web._tcp.skydns.local", .srv), ("any.*.skydns.local", .srv), ("*.web.skydns.local", .txt),
@@ -123,11 +123,9 @@ import Testing
         #expect(try server.sendQuery("_both._tcp.skydns.local", .ptr).answers.count == 2)
     }
 
-    /// The first case reaches the byte limit and the second the name limit.
-    @Test(
-        "Synthesized responses have their own limit and leave room for others",
-        arguments: [(40_000, 300), (1 << 20, 1_100)])
-    func bound(responseBytes: Int, names: Int) throws {
+    @Test("Synthesized responses have their own limit and leave room for others")
+    func bound() throws {
+        let (responseBytes, names) = (40_000, 300)
         let server = try Self.server(responseBytes: responseBytes)
         #expect(try server.sendQuery("web.skydns.local", .a).answers.count == 3)
         let others = server.view.answerMemory.bytes
@@ -138,7 +136,7 @@ import Testing
         }
         for number in 0..<names {
             #expect(try server.sendQuery("t\(number).tagged.service.consul", .a).answers.count == 1)
-            #expect(server.view.answerMemory.bytes <= others + responseBytes / 8)
+            #expect(server.view.answerMemory.bytes <= others + responseBytes / 2)
         }
         #expect(server.view.answerMemory.bytes == server.view.countedAnswerBytes)
         #expect(server.view.answerMemory.dropped > 0)

@@ -39,13 +39,13 @@ import Testing
     }
 
     enum Change: CaseIterable {
-        case none, elsewhere, sameName, below, comesAndGoes, zones
+        case none, elsewhere, sameName, below, comesAndGoes, target, zones
     }
 
     /// For each name, the changes that don't invalidate its response.
     private static let harmless: [(String, [Change])] = [
-        ("web", [.none, .elsewhere]), ("alias", [.none]),
-        ("txt", [.none, .elsewhere, .sameName, .below, .comesAndGoes]),
+        ("web", [.none, .elsewhere, .target]), ("alias", [.none, .elsewhere, .sameName, .below, .comesAndGoes]),
+        ("txt", [.none, .elsewhere, .sameName, .below, .comesAndGoes, .target]),
     ]
 
     /// Checks whether a response is published when a change occurs while it is being composed.
@@ -69,6 +69,7 @@ import Testing
                 case .comesAndGoes:
                     try server.delete("/skydns/local/skydns/web/a")
                     try server.put("/skydns/local/skydns/web/a", #"{"host":"10.0.0.1"}"#)
+                case .target: try server.put("/skydns/local/skydns/other", #"{"host":"10.0.0.7"}"#)
                 case .zones: server.view.setZones([server.view.prepare(zone)])
                 }
             }
@@ -98,7 +99,7 @@ import Testing
         guard case .answer(let answer, let position) = resolution else { return false }
         switch view.reply(answer, position, zone: resolver.zone(of: question), lookup, base) {
         case .published: return true
-        case .composed(let block):
+        case .composed(let block, _):
             unsafe block.free()
             return false
         default: return false

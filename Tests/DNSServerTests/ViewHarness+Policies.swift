@@ -30,6 +30,16 @@ extension ViewHarness {
         _ = try registry.apply([Self.policyIntent(service, json, in: namespace)])
     }
 
+    /// Sets all parts of the policy of `web`.
+    func store(policy text: String) throws {
+        try apply(
+            RoutingPolicy.Part.allCases.map { part in
+                .put(
+                    namespace: Namespace.default.with(.policies), key: RoutingPolicy.key(of: "web", part: part),
+                    value: .bytes(Array(text.utf8)), lease: .permanent)
+            })
+    }
+
     func instanceIntent(
         _ service: String, _ number: Int, _ check: Check? = nil, output: String = "", status: String = "UP",
         weight: Int = 0, priority: Int = 0, tags: [String] = [], host: ServiceHost? = nil, port: Int = 80,

@@ -13,8 +13,8 @@ extension DNSView {
         parts.withLock { parts in
             read { state in
                 var total = 0
-                for table in [table, synthesizedNames.table, providedResponses?.table] {
-                    table?.forEach { total += $0.responseBytes }
+                for table in [table, synthesizedNames.table] {
+                    table.forEach { total += $0.responseBytes }
                 }
                 // A built-in zone retains its responses while a file replaces it.
                 let served = state.zones.zones.compactMap { $0 }

@@ -30,7 +30,7 @@ extension SignedComposer {
         }
         let apex = file.zone.authority.apex
         guard type == .ds, let parent = resolver.parentZone(ofApex: apex) else { return nil }
-        lookup.dependsOnOthers = true
+        lookup.depend(on: .anyChange)
         var answers = records(in: resolver.zones.zones[parent]?.find(apex, resolver.table), &lookup)
         // If this server signs both zones, it maintains the chain of trust between them.
         if answers.isEmpty, onlineZone(parent) != nil { answers = records(.cds) }

@@ -41,6 +41,8 @@ struct ConsulDomain: Sendable {
 extension ConsulDomain: NameScheme {
     var summary: String { "Consul-style names" }
 
+    var readsHealth: Bool { isOnlyPassing }
+
     /// The Consul-compatible SOA, whose TTLs are 0.
     var authority: ServedZone.Authority {
         ServedZone.Authority(apex: name.wire, server: ["ns"], timers: (3_600, 600, 86_400, 0), ttl: 0, isDomain: true)

@@ -18,6 +18,7 @@ extension ConsulResolver {
         _ label: [UInt8], tag: [UInt8]?, _ lookup: inout Lookup
     ) -> LookupResult? {
         lookup.isOpenEnded = tag != nil
+        lookup.depend(on: ChangeScope(label: label))
         let selection: Selection = selectInAnySite(label, tag: tag, &lookup)
         let includesServers = tag == nil && peerSite == nil && label.elementsEqual("consul".utf8)
         let servers = includesServers ? domain.directory.servers : []
@@ -39,8 +40,7 @@ extension ConsulResolver {
         for server in servers { add(server, to: &sections, &lookup) }
         for index in sections.answers.indices { sections.answers[index].ttl = 0 }
         sections.limitsAnswerCount = true
-        // A change from passing to warning does not invalidate cached responses.
-        let isCacheable: Bool = !selection.dependsOnNodes && !includesServers && !domain.isOnlyPassing
+        let isCacheable: Bool = !selection.dependsOnNodes && !includesServers
         return .sections(sections, isCacheable ? .synthesized : nil)
     }
 
@@ -90,9 +90,11 @@ extension ConsulResolver {
         let type = lookup.type
         let notes: (any LookupObserver)? = lookup.notes
         let suffix = tag.map { [UInt8(ascii: ".")] + $0 } ?? []
+        // The type selects among the tagged addresses.
+        let id: [UInt8] = Array("consul \(type.rawValue)".utf8) + suffix
         for (treeNode, treeName) in spellings(ofService: label, &lookup) {
             guard var service = ServiceLabel(treeName) else { continue }
-            let members = resolver.members(below: treeNode, &lookup) { member in
+            let members = resolver.members(below: treeNode, id: id, &lookup) { member in
                 guard let identity = member.entry.identity, service.isOf(identity.service) else { return nil }
                 if let tag, case let tags = identity.tags.map({ Array($0.lowercased().utf8) }), !tags.contains(tag) {
                     if tags.contains(where: { $0.suffix(suffix.count) == suffix[...] }) {

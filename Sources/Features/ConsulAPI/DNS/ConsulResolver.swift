@@ -14,7 +14,6 @@ struct ConsulResolver {
     var peerSite: [UInt8]?
 
     func find(zone: Int, _ lookup: inout Lookup) -> LookupResult {
-        lookup.dependsOnOthers = true
         let name = ConsulName(lookup.queryName, in: domain)
         if let name { lookup.notes?.note(name) }
         switch name {

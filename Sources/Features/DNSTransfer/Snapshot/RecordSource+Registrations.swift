@@ -30,9 +30,9 @@ extension RecordSource {
             if virtual != nil { filter.isOwnOnly = false }
             if let members = known[filter.omitsTags] { return members }
             lookup.type = .a
-            lookup.dependsOnOthers = false
+            lookup.dependencies = Dependencies()
             let members = self.members(of: node, filter: filter, in: context, &lookup)
-            if lookup.dependsOnOthers { result.depend(on: .everything) }
+            if !lookup.dependencies.isEmpty { result.depend(on: .everything) }
             known[filter.omitsTags] = members
             return members
         }

@@ -24,7 +24,7 @@ extension ViewTree {
             return false
         }
         dynamic.lastChange = upcomingChange
-        table.find(name)?.dropAnswers(&retired, epochs)
+        invalidate(name: name)
         return true
     }
 
@@ -36,6 +36,7 @@ extension ViewTree {
             dynamic.names[parent]?.children += 1
         }
         dynamic.names[name] = DynamicNames.Name()
+        invalidate(ChangeScope(name: name))
         if name.starts(with: TreeName.wildcardLabel) { dynamic.wildcardCount += 1 }
         if table.find(name) == nil { addPlaceholder(name) }
     }
@@ -47,6 +48,7 @@ extension ViewTree {
             while let found = dynamic.names[name], found.records.isEmpty, found.children == 0 {
                 removePlaceholder(name)
                 dynamic.names[name] = nil
+                invalidate(ChangeScope(name: name))
                 if name.starts(with: TreeName.wildcardLabel) { dynamic.wildcardCount -= 1 }
                 guard let parent = TreeName.parent(of: name) else { break }
                 dynamic.names[parent]?.children -= 1

@@ -19,10 +19,16 @@ extension AnswerEngine {
         if parsed.qtype == .soa, stepBudget != nil, let handler = handlers.first(where: { $0.accepts(parsed) }) {
             return postpone(.handler(handler))
         }
-        counters.composed &+= 1
         let subnet: ClientSubnet? = unsafe trustedSubnet(in: parsed, query: request.query, from: request.client)
+        let question = BacklogResponses.Question(
+            name: foldedName(parsed), type: parsed.qtype, variant: variant(for: parsed))
+        if let block = backlogResponse(to: question, for: subnet?.address ?? request.client) {
+            return unsafe write(block, for: request)
+        }
+        counters.composed &+= 1
+        let changes: UInt64 = view.changeCount
         let reply = view.resolve(
-            foldedName(parsed), parsed.qtype, variant: variant(for: parsed), client: request.client,
+            question.name, question.type, variant: question.variant, client: request.client,
             locatedAt: notes?.locatedAddress ?? subnet?.address, deadlines: deadlines, now: now,
             unixSeconds: unixSeconds, externals: externals, stepBudget: stepBudget,
             flags: QueryFlags(
@@ -31,9 +37,12 @@ extension AnswerEngine {
             maySign: maySign, stubs: stubs, zones: &zones, notes: notes)
         selectFastPath()
         switch reply {
-        case .published(let block): return unsafe write(block, for: request)
-        case .composed(let block):
+        case .published(let block):
+            if backlog.queuedAt != nil { backlog.insert(block, for: question, changes: changes) }
+            return unsafe write(block, for: request)
+        case .composed(let block, let isCacheable):
             defer { unsafe block.free() }
+            if isCacheable, backlog.queuedAt != nil { backlog.insert(block, for: question, changes: changes) }
             return unsafe write(block, for: request)
         case .nxdomain(let zone, let maxTTL):
             return unsafe writeNegative(
@@ -43,12 +52,24 @@ extension AnswerEngine {
             return postpone(.forward)
         case .failure(let reason): return unsafe writeError(.servFail, extended: reason, for: request)
         case .external(let missing): return postpone(.external(missing))
-        case .slow(let priority):
+        case .slow(let lane):
             counters.composed &-= 1
-            return postpone(.slow(priority))
+            return postpone(.slow(lane))
         case .sign(let priority):
             counters.composed &-= 1
             return postpone(.sign(priority))
+        }
+    }
+
+    /// Returns a response that was composed while the query waited in a `SlowQueryQueue`.
+    private func backlogResponse(to question: BacklogResponses.Question, for client: IPAddress) -> AnswerBlock? {
+        guard backlog.queuedAt != nil, isRegistryCurrent else { return nil }
+        let (number, numbering, zones, now) = (locator.table.number(of: client), locator.numbering, zones, now)
+        return backlog.find(question) { block in
+            let local: LocalAnswer? = LocalAnswer(block)
+            let response: AnswerBlock = local?.response ?? block
+            return zones.isCurrent(zone: response.zone, stamp: response.zoneStamp) && response.validUntil >= now
+                && (local?.isForClients != true || local?.isFor(client: number, numbering: numbering) == true)
         }
     }
 

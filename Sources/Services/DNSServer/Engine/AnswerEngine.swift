@@ -21,7 +21,7 @@ package struct AnswerEngine: ~Copyable {
         /// The name is in a stub zone, whose servers must be queried.
         case stub
         /// Composing the response would exceed `stepBudget`.
-        case slow(SlowQueryQueue.Priority)
+        case slow(SlowQueryQueue.Lane)
         /// The response needs a new signature, and `maySign` is false.
         case sign(SlowQueryQueue.Priority)
         /// The engine does not support the message, but this handler accepts it.
@@ -51,8 +51,7 @@ package struct AnswerEngine: ~Copyable {
     private let unavailableNames: UnavailableNames
     /// The table of `unavailableNames`, stored separately to avoid reference counting on each query.
     private let unavailableTable: NameTable
-    /// Nil if the view has neither a provided domain nor sites.
-    let providedResponses: ProvidedResponses?
+    let scopeChanges: ScopeChanges
     let sites: PeerSites?
     let deadlines: LeaseDeadlines
     /// This engine's slot in `view.epochs`. While it is entered, the cached responses that it reads are not freed.
@@ -113,6 +112,7 @@ package struct AnswerEngine: ~Copyable {
     /// The client of the current query. Set only if `hasClientRestrictions`.
     var client = IPAddress.unspecified
     private(set) var locator: ClientLocator
+    var backlog = BacklogResponses()
 
     /// Returns nil if the view has no free reader slot.
     init?(
@@ -128,7 +128,7 @@ package struct AnswerEngine: ~Copyable {
         synthesizedTable = view.synthesizedNames.table
         unavailableNames = view.unavailableNames
         unavailableTable = unavailableNames.table
-        providedResponses = view.providedResponses
+        scopeChanges = view.scopeChanges
         sites = view.sites
         self.deadlines = deadlines
         self.reader = reader
@@ -284,7 +284,7 @@ package struct AnswerEngine: ~Copyable {
             if block.isFor(type), block.matches(variant) {
                 let isValid =
                     (isForwarded || zones.isCurrent(zone: block.zone, stamp: block.zoneStamp))
-                    && block.isCurrent(changes: view.changeCount, now: now)
+                    && block.isCurrent(changes: view.changeCount, scopeChanges, now: now)
                 return isValid ? block : nil
             }
             address = block.next
@@ -334,7 +334,8 @@ package struct AnswerEngine: ~Copyable {
         let folded = unsafe foldedBytes
         var node = unsafe table.find(folded, parsed.nameLength, hash)
         if node == nil {
-            if sites != nil, let block = publishedRemote(parsed, hash) {
+            // A name that has failed over to another site would otherwise need its zone to be found first.
+            if sites != nil, let block = publishedSynthesized(parsed, hash) {
                 return unsafe write(anyVariant: block, for: parsed, query: query, to: output)
             }
             switch nameInFile(parsed, hash) {
@@ -348,7 +349,8 @@ package struct AnswerEngine: ~Copyable {
                 // A signed zone proves that a forward zone inside it has no DS record.
                 if variant == .dnssec, parsed.qtype == .ds { return nil }
                 if parsed.qtype == .ptr {
-                    return unsafe answerFromProvided(parsed, hash: hash, query: query, to: output)
+                    guard let block = publishedSynthesized(parsed, hash) else { return nil }
+                    return unsafe write(anyVariant: block, for: parsed, query: query, to: output)
                 }
                 if zones.hasHosts, let response = blockResponse(for: parsed) {
                     return unsafe answerBlocked(parsed, with: response, query: query, to: output, client: client())
@@ -359,7 +361,7 @@ package struct AnswerEngine: ~Copyable {
                 if let block = publishedSynthesized(parsed, hash) ?? publishedWildcard(parsed) {
                     return unsafe write(anyVariant: block, for: parsed, query: query, to: output)
                 }
-                return unsafe answerFromProvided(parsed, hash: hash, query: query, to: output)
+                return unsafe answerFromDenials(parsed, hash: hash, query: query, to: output)
             }
         }
         guard let node, let block = published(at: node, type: parsed.qtype, variant: variant) else { return nil }
@@ -375,16 +377,6 @@ package struct AnswerEngine: ~Copyable {
             unsafe unavailableTable.find(hash: hash) != nil
             || table.find(folded, parsed.nameLength, hash) != nil
         return isUnavailable ? UnavailableNames.maxNegativeTTL : .max
-    }
-
-    /// Returns the cached response for a synthesized name, if it has been queried since the last change.
-    @inline(never)
-    private mutating func publishedSynthesized(_ parsed: ParsedQuery, _ hash: UInt64) -> AnswerBlock? {
-        let folded = unsafe foldedBytes
-        guard view.isFilled, let node = unsafe synthesizedTable.find(folded, parsed.nameLength, hash) else {
-            return nil
-        }
-        return published(at: node, type: parsed.qtype, variant: variant(for: parsed))
     }
 
     /// Returns the cached response for a leading wildcard (`*.name`, `any.name`), if it is still valid.

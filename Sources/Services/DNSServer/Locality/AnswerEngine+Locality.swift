@@ -99,7 +99,7 @@ extension AnswerEngine {
                 let response: AnswerBlock = local.response
                 let isValid: Bool =
                     zones.isCurrent(zone: response.zone, stamp: response.zoneStamp)
-                    && response.isCurrent(changes: view.changeCount, now: now)
+                    && response.isCurrent(changes: view.changeCount, scopeChanges, now: now)
                 return isValid ? response : nil
             }
             address = block.next

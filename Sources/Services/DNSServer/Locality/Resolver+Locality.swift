@@ -28,7 +28,7 @@ struct LocalityContext {
 
 /// Gives `InstanceSelection` the client's locality and the absent instances, and records who shares the result.
 extension Resolver {
-    /// Each zone has its own response, and composing one reads the whole service, so samples are cached for longer.
+    /// Each zone has its own response, so samples are cached for longer.
     private static let localSampleMilliseconds: Int64 = 1_000
 
     /// Adds the instances that a service's name would return if they were healthy to `lookup.locality.absent`.
@@ -37,7 +37,7 @@ extension Resolver {
     ) {
         lookup.sampleMilliseconds = Self.localSampleMilliseconds
         guard named.policy.minLocalPercent != nil || lookup.locality.namedService != nil || lookup.notes != nil,
-            lookup.canAfford(steps: view.read { $0.absent.count(of: named.service) })
+            lookup.canAfford(steps: view.read { $0.absent.count(of: named.service) }, of: ChangeScope(name: named.name))
         else { return }
         for entry in view.read({ $0.absent.entries(of: named.service) }) {
             guard let registration = entry.registration,
@@ -67,13 +67,24 @@ extension Resolver {
         }
         let missing: [InstanceSelection.Candidate] = InstanceSelection.Candidate.absent(
             absent.map(\.registration), beside: members.lazy.map(\.registration), configuration)
+        let (selection, area, tiers) = select(candidates, missing: missing, policy: policy, &lookup)
+        lookup.notes?.rank(members, candidates, by: selection, in: area)
+        return zip(members, tiers).compactMap { $1 == .selected ? $0 : nil }
+    }
+
+    /// Returns the tier of each candidate for the client, and the reasons.
+    ///
+    /// - Parameter missing: The instances that do not resolve.
+    func select(
+        _ candidates: [InstanceSelection.Candidate], missing: [InstanceSelection.Candidate], policy: RoutingPolicy,
+        _ lookup: inout Lookup
+    ) -> (selection: InstanceSelection, area: InstanceSelection.Area, tiers: [InstanceSelection.Tier]) {
         let selection = InstanceSelection(candidates + missing, policy: policy)
             .limited(to: lookup.type == .a ? .ipv4 : lookup.type == .aaaa ? .ipv6 : nil)
         let area: InstanceSelection.Area = area(of: selection, &lookup)
-        lookup.notes?.rank(members, candidates, by: selection, in: area)
         let tiers: [InstanceSelection.Tier] = candidates.map { selection.tier(of: $0, in: area) }
         if tiers.contains(.otherZone) || tiers.contains(.otherRegion) { lookup.locality.isNarrowed = true }
-        return zip(members, tiers).compactMap { $1 == .selected ? $0 : nil }
+        return (selection, area, tiers)
     }
 
     /// Returns the client's area, and limits the response's audience to the clients that get the same one.

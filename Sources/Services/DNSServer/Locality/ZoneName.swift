@@ -25,6 +25,7 @@ extension Resolver {
     /// Returns nil unless the base is a service that has failed over to another site, or resolves and has localities.
     func find(_ name: ZoneName, _ lookup: inout Lookup) -> LookupResult? {
         guard domains.haveSameTenant(name.base, lookup.queryName) else { return nil }
+        lookup.depend(onName: name.base)
         if let remote = siteMembers(at: name.base, &lookup) {
             guard let service = remote.first.flatMap({ view.entryNames.service(ofMemberAt: $0.name) }) else {
                 return nil
@@ -47,20 +48,29 @@ extension Resolver {
         lookup.locality = LocalityContext(origin: name.zone.map { .named($0) }, namedService: service)
         defer { lookup.locality = outer }
         let filter: ViewTree.MemberFilter = memberFilter(at: NameLocation(node: node), types: [lookup.type])
-        let members: [NameMember] = members(below: node, filter: filter, &lookup) {
-            view.entryNames.service(ofMemberAt: $0.name) == service ? $0 : nil
+        let list: (sections: Sections, localities: [Locality])? =
+            name.zone == nil ? nil : addressList(below: node, filter: filter, &lookup)
+        var members: [NameMember] = []
+        if list == nil {
+            members = self.members(below: node, filter: filter, id: Array(ZoneName.marker.utf8), &lookup) {
+                view.entryNames.service(ofMemberAt: $0.name) == service ? $0 : nil
+            }
+            guard !members.isEmpty else { return nil }
         }
-        let zones = (members + lookup.locality.absent).lazy.compactMap { localities.locality(of: $0.registration) }
-        guard !members.isEmpty else { return nil }
-        guard !zones.isEmpty else {
+        let instances: [NameMember] = members + lookup.locality.absent
+        func hasLocality(where isWanted: (Locality) -> Bool) -> Bool {
+            list?.localities.contains(where: isWanted)
+                ?? instances.contains { localities.locality(of: $0.registration).map(isWanted) == true }
+        }
+        guard hasLocality(where: { _ in true }) else {
             lookup.notes?.note(.name, "No instance of \(service.name) has a locality, so it has no _zone names.")
             // The next registration may have one.
             lookup.maxNegativeTTL = UnavailableNames.maxNegativeTTL
             return nil
         }
         guard let zone = name.zone?.zone else { return .sections(Sections(), .synthesized) }
-        let isKnown: Bool = isConfigured || zones.contains { $0.zoneLabel == zone }
+        let isKnown: Bool = isConfigured || hasLocality { $0.zoneLabel == zone }
         let location: NameLocation = isKnown ? NameLocation(node: node, namedZone: Array(zone.utf8)) : .synthesized
-        return .sections(sections(of: members, owner: lookup.queryName, &lookup), location)
+        return .sections(list?.sections ?? sections(of: members, owner: lookup.queryName, &lookup), location)
     }
 }

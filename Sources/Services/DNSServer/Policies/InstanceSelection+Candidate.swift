@@ -2,7 +2,7 @@ package import RegistryStore
 
 extension InstanceSelection {
     /// What the selection needs to know about an instance.
-    package struct Candidate: Sendable {
+    package struct Candidate: Hashable, Sendable {
         /// Nil for a registration without a host, which does not compete with the others.
         var priority: Int?
         package var condition: InstanceCondition = .healthy
@@ -13,6 +13,8 @@ extension InstanceSelection {
         var hasWeight: Bool = true
         /// False if it has no record of the queried type, such as a host name that does not resolve.
         var hasRecords: Bool = true
+        /// The number of instances that it stands for.
+        var count: Int = 1
 
         /// Nil if the instance cannot decide a choice.
         var rank: Rank? { condition == .absent ? nil : priority.map { Rank(condition: condition, priority: $0) } }
@@ -47,17 +49,23 @@ extension InstanceSelection.Candidate {
     private struct Endpoint: Hashable {
         let host: ServiceHost
         let port: Int
+        /// Nil for an endpoint that resolves.
+        var candidate: InstanceSelection.Candidate?
     }
 
-    /// Returns the candidates for instances that do not resolve. An endpoint counts once, so one that is back under
-    /// another ID is not missing.
+    /// Returns the candidates for instances that do not resolve. An endpoint that is back under another ID is not
+    /// missing, and one that is missing counts once in each locality and priority.
     static func absent(
         _ instances: [Registration], beside resolving: some Sequence<Registration>, _ configuration: ViewConfiguration
     ) -> [Self] {
         guard !instances.isEmpty else { return [] }
         var endpoints: Set<Endpoint> = Set(resolving.map { Endpoint(host: $0.host, port: $0.port) })
-        return instances.filter { endpoints.insert(Endpoint(host: $0.host, port: $0.port)).inserted }
-            .map { Self($0, .absent, configuration.defaults, in: configuration.localities) }
+        return instances.compactMap { instance in
+            var endpoint = Endpoint(host: instance.host, port: instance.port)
+            guard !endpoints.contains(endpoint) else { return nil }
+            endpoint.candidate = Self(instance, .absent, configuration.defaults, in: configuration.localities)
+            return endpoints.insert(endpoint).inserted ? endpoint.candidate : nil
+        }
     }
 }
 

@@ -35,9 +35,9 @@ extension InstanceSelection {
                 func count(in censuses: inout ByFamily<Census>) {
                     guard isCounted else { return }
                     censuses.update(for: candidate.family) { census, family in
-                        guard isOutweighed?[family] != true else { return census.weightless += 1 }
-                        census.total += 1
-                        if isEligible { census.eligible += 1 }
+                        guard isOutweighed?[family] != true else { return census.weightless += candidate.count }
+                        census.total += candidate.count
+                        if isEligible { census.eligible += candidate.count }
                         if isEligible, candidate.hasRecords { census.hasRecords = true }
                     }
                 }

@@ -85,65 +85,6 @@ extension Resolver {
         hasPolicies && view.read { $0.tree.serviceWithPolicy(namedBy: node) } != nil
     }
 
-    /// Returns the best tier among all registrations of a sampled set, or nil if the policy has only one tier. A single
-    /// sample might not contain that priority or zone at all.
-    ///
-    /// - Parameter first: The first sample. The scan continues after it, one tree read at a time.
-    func scanForBestTier(
-        below node: NameNode, policy: RoutingPolicy, first: ViewTree.Part<ViewTree.Found>,
-        filter: ViewTree.MemberFilter, _ lookup: inout Lookup, choosing choose: (NameMember) -> NameMember?,
-        eligible isEligible: (NameMember) -> Bool
-    ) -> [NameMember]? {
-        let isLocal: Bool = policy.prefersLocal && lookup.locality.origin != nil
-        guard policy.failover || isLocal else { return nil }
-        let total: Int = view.read { $0.tree.memberCount(of: node) }
-        var best: InstanceSelection.Rank?
-        // By priority, or all under nil without failover. A healthy instance may yet turn up in a worse priority.
-        var groups: [Int?: [NameMember]] = [:]
-        var (part, remaining) = (first, total)
-        while true {
-            for found in part.elements.prefix(remaining) {
-                guard let registration = found.entry.registration, registration.host != .none else { continue }
-                let rank = InstanceSelection.Rank(
-                    condition: found.entry.condition, priority: configuration.defaults.priority(of: registration))
-                let group: Int? = policy.failover ? rank.priority : nil
-                let isBest: Bool = best.map { rank < $0 } ?? true
-                let isStandby: Bool = policy.failover && best?.condition == .healthy && best?.priority != group
-                let isFull: Bool = !isLocal && groups[group, default: []].count > ViewTree.sampleMembers
-                guard isBest || !isStandby && !isFull,
-                    let member = choose(
-                        NameMember(entry: found.entry, registration: registration, name: found.name.name))
-                else { continue }
-                guard isEligible(member) else {
-                    lookup.locality.absent.append(member)
-                    continue
-                }
-                if isBest { best = rank }
-                groups[group, default: []].append(member)
-            }
-            remaining -= part.elements.count
-            guard remaining > 0, lookup.hasStepsLeft, let start = part.next,
-                let next = readTree(&lookup, { $0.members(below: node, startingAt: start, filter: filter) })
-            else { break }
-            part = next
-        }
-        let priority: Int? = policy.failover ? best?.priority : nil
-        var preferred: [NameMember] = groups[priority] ?? []
-        if isLocal {
-            preferred = bestTier(of: preferred, absent: lookup.locality.absent, policy: policy, &lookup)
-            lookup.locality.isDecided = true
-        }
-        if remaining > 0 || preferred.count > ViewTree.sampleMembers {
-            noteSample(of: node, &lookup)
-            // Let the next scan begin elsewhere, so that it collects other members.
-            if let start = first.next { view.readTree { $0.continueSamples(below: node, at: start) } }
-        } else if preferred.count > ViewTree.maxUnsampledMembers {
-            lookup.validUntil = min(lookup.validUntil, lookup.inputs.now + lookup.sampleMilliseconds)
-        }
-        lookup.notes?.noteScan(of: node, total: total, priority: priority)
-        return Array(preferred.prefix(ViewTree.sampleMembers))
-    }
-
     private func belong(_ members: [NameMember], to service: ServiceKey) -> Bool {
         // Most members are siblings, and comparing their parents is much cheaper than building a key.
         let parent = TreeName.parent(of: members[0].name).flatMap { domains.isDomain($0) ? nil : $0[...] }

@@ -1,3 +1,4 @@
+import Basics
 package import RegistryStore
 
 /// Applies policy changes, and adds failing instances to the tree while their service is failing open.

@@ -8,7 +8,7 @@ package final class ProvidedDomain: NameScheme {
     package let source: AnswerSource
     let provider: any RecordProvider
     private let ttlSeconds: Atomic<UInt32>
-    let changes = ScopeChanges()
+    private let observers = Mutex<[@Sendable ([ChangeScope]) -> Void]>([])
 
     /// - Parameters:
     ///   - summary: What the names are called in explanations.
@@ -24,7 +24,16 @@ package final class ProvidedDomain: NameScheme {
     }
 
     /// Invalidates the cached responses of `scopes`. Call this after the provider's data has changed.
-    package func invalidate(_ scopes: some Sequence<ChangeScope>) { changes.invalidate(scopes) }
+    package func invalidate(_ scopes: some Sequence<ChangeScope>) {
+        let scopes: [ChangeScope] = scopes.map(own)
+        for observer in observers.withLock({ $0 }) where !scopes.isEmpty { observer(scopes) }
+    }
+
+    /// Returns the view's scope for one of the provider's, which other providers may define too.
+    func own(_ scope: ChangeScope) -> ChangeScope { ChangeScope([name.hashValue, Int(scope.number)]) }
+
+    /// Passes the calls of `invalidate` on to a view that serves the domain.
+    func attach(to view: DNSView) { observers.withLock { $0.append { [weak view] in view?.invalidate($0) } } }
 
     /// Changes the TTL, and invalidates all cached responses of `view`.
     package func setTTL(_ seconds: UInt32, in view: DNSView) {

@@ -20,18 +20,6 @@ extension RecordProvider {
     package func pointers(to address: ServiceHost) -> (targets: [OwnerName], scope: ChangeScope)? { nil }
 }
 
-/// A group of names whose cached responses are invalidated together. Unrelated groups may share a scope, which only
-/// causes some responses to be composed again.
-package struct ChangeScope: Hashable, Sendable {
-    /// The number of distinct scopes.
-    static var count: Int { 1 << 15 }
-
-    /// In `0..<count`.
-    let number: UInt32
-
-    package init(_ key: some Hashable) { number = UInt32(truncatingIfNeeded: key.hashValue & (Self.count - 1)) }
-}
-
 /// The result of looking up a name in a `RecordProvider`.
 package struct ProvidedAnswer: Sendable {
     package enum Content: Hashable, Sendable {

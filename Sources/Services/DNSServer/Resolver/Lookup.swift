@@ -42,6 +42,10 @@ package struct Lookup {
     package var stepBudget: Int?
     /// Set when a walk was skipped because of `stepBudget`. The result is then incomplete and must be discarded.
     package var slowPriority: SlowQueryQueue.Priority?
+    /// The scope of the service whose size made the lookup slow, as far as it is known.
+    var slowScope: ChangeScope = .anyChange
+    /// Whether the result goes directly to the client of an A or AAAA query, so that it may have `Sections.addresses`.
+    var acceptsAddressList: Bool = false
     /// Set when an RRset could not be signed. The result must then be discarded.
     package var missingSignature: MissingSignature?
     /// Whether clients can invent any number of names of this form that all need the same walk.
@@ -50,14 +54,14 @@ package struct Lookup {
     var awaitsProvider = false
     /// Whether a name needed the copy of a site that has yet to be loaded.
     var awaitsSite: Bool = false
-    /// Where the response is cached, if it belongs in `ProvidedResponses`.
-    var providedKey: ProvidedResponses.Key?
+    /// The highest ancestor of the query name that a provided domain lacks, if NXDOMAIN may be cached there.
+    var deniedName: [UInt8]?
     /// The questions that must be forwarded before the response can be completed.
     package var missing: Set<ExternalQuestion> = []
     /// Whether a registration has an address, even if it is not of the queried family.
     var hasFoundAddress: Bool = false
-    /// Whether the response depends on names outside the query name's subtree.
-    package var dependsOnOthers = false
+    /// What the response depends on outside the query name's subtree.
+    package var dependencies = Dependencies()
     /// When the response must be recomposed, in monotonic milliseconds. Set for samples of large sets, for example.
     package var validUntil = Int64.max
     /// The limit on the TTL of a negative response, in seconds. See `Resolver.limitNegativeTTL`.
@@ -89,6 +93,12 @@ package struct Lookup {
             inputs.externals.isEmpty ? nil : inputs.externals[ExternalQuestion(name: queryName, type: type)]
     }
 
+    /// Lets the response be cached only until a scope changes.
+    package mutating func depend(on scope: ChangeScope) { dependencies.insert(scope) }
+
+    /// The same for the data at and below a lowercased name, which need not exist.
+    package mutating func depend(onName name: [UInt8]) { dependencies.insert(ChangeScope(name: name)) }
+
     /// Returns `record` with its TTL and lease limited to those of `other`.
     mutating func shorter(_ record: PlainRecord, _ other: PlainRecord) -> PlainRecord {
         var record = record
@@ -113,6 +123,17 @@ package struct Lookup {
         return notes
     }
 
+    /// Returns the slot of the lease that ends later.
+    func longerLease(_ slot: UInt32, _ other: UInt32) -> UInt32 {
+        guard slot != LeaseDeadlines.none, slot != other else { return slot }
+        guard other != LeaseDeadlines.none else { return other }
+        let left: Int64 = inputs.deadlines.answerMilliseconds(slot, now: inputs.now)
+        return inputs.deadlines.answerMilliseconds(other, now: inputs.now) > left ? other : slot
+    }
+
+    /// Lets the response for a large set be cached only briefly, so that its order changes.
+    mutating func markLarge() { validUntil = min(validUntil, inputs.now + sampleMilliseconds) }
+
     /// Marks the response as a sample of a larger set, so that it is cached only briefly.
     package mutating func markSampled() {
         isPartial = true
@@ -129,9 +150,15 @@ package struct Lookup {
     var hasStepsLeft: Bool { steps < Self.maxSteps }
 
     /// Whether `count` more steps fit into the step budget. If not, marks the lookup as slow.
-    package mutating func canAfford(steps count: Int, priority: SlowQueryQueue.Priority = .high) -> Bool {
+    ///
+    /// - Parameter scope: That of the service that the steps are for. See `SlowQueryQueue`.
+    package mutating func canAfford(
+        steps count: Int, of scope: ChangeScope = .anyChange, priority: SlowQueryQueue.Priority = .high
+    ) -> Bool {
         guard let stepBudget else { return true }
-        if slowPriority == nil, steps + count > stepBudget { slowPriority = isOpenEnded ? .low : priority }
+        if slowPriority == nil, steps + count > stepBudget {
+            (slowPriority, slowScope) = (isOpenEnded ? .low : priority, scope)
+        }
         return slowPriority == nil
     }
 
@@ -173,6 +200,8 @@ package struct Sections {
     package var answers: [PlainRecord] = []
     package var authorities: [PlainRecord] = []
     package var additionals: [PlainRecord] = []
+    /// A compact alternative to `answers`, for the A records of a large service. See `Lookup.acceptsAddressList`.
+    var addresses: [ComposedAnswer.Address] = []
     /// Whether all answers share one TTL, capped by the configured TTL, as in SkyDNS. False for zone data and for
     /// alias chains that SkyDNS does not support.
     package var unifiesTTL = true
@@ -204,8 +233,8 @@ package struct NameLocation {
     package var dynamic: DynamicRRsets?
     /// Whether the query is a wildcard for everything below `node`. See `WildcardPattern.cacheType`.
     var isWildcard = false
-    /// Whether the name is synthesized, so that its responses are cached in `SynthesizedNames`.
-    var isSynthesized = false
+    /// Set if the responses are cached in `SynthesizedNames`.
+    var synthesized: SynthesizedNames.Kind?
     /// The zone of a `ZoneName` whose response is cached at the `node` of its service.
     var namedZone: [UInt8]?
     var site: SiteContent?
@@ -213,7 +242,8 @@ package struct NameLocation {
     /// Whether this site has no data at the name.
     var isEmpty: Bool { node == nil && file == nil && dynamic == nil }
 
-    package static var synthesized: NameLocation { NameLocation(isSynthesized: true) }
+    package static var synthesized: NameLocation { NameLocation(synthesized: .registry) }
+    static var provided: NameLocation { NameLocation(synthesized: .provided) }
 
     /// Returns a location that has only dynamic records.
     package static func only(_ dynamic: DynamicRRsets?) -> NameLocation { NameLocation(dynamic: dynamic) }

@@ -52,7 +52,7 @@ extension Resolver {
                 return (scope.map(tree.hasMembers(in:)) ?? false, scope?.dependsOnOthers ?? false)
             }
             isHidden = hasMembers
-            if dependsOnOthers { lookup.dependsOnOthers = true }
+            if dependsOnOthers { lookup.depend(on: .anyChange) }
         }
         if isHidden { lookup.notes?.note(hidden: [alias], because: "the name has other data") }
         return isHidden ? nil : alias

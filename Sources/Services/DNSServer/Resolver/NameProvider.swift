@@ -43,6 +43,8 @@ extension Resolver {
         let listed = findInHosts(&lookup)
         // A query that has been forwarded comes back if its CNAME chain leads to another route.
         if listed == nil, let sections = forwardedSections(&lookup) { return finish(sections, location: nil, &lookup) }
+        lookup.acceptsAddressList =
+            lookup.inputs.variant == .plain && lookup.notes == nil && (lookup.type == .a || lookup.type == .aaaa)
         // The most common names skip the providers, and get the same records as from `ownRecords`.
         if listed == nil, lookup.inputs.variant == .plain, let plain = plainAnswer(&lookup) { return plain }
         switch listed ?? (lookup.type == .any ? findAny(&lookup) : find(&lookup)) {
@@ -126,7 +128,6 @@ extension Resolver {
             return nil
         case .ownRecords:
             guard let found, !yieldsToZoneName(found) else { return nil }
-            cacheBySiteScope(found, zone: number, &lookup)
             return find(at: found, isCacheable: isCacheable, &lookup)
         case .zoneName:
             guard zone.authority.isDomain, !isForUpdate, let zoneName = ZoneName(name) else { return nil }
@@ -140,8 +141,11 @@ extension Resolver {
         case .coveringWildcard:
             lookup.isOpenEnded = true
             guard var wildcard = coveringWildcard(name) else { return nil }
-            if wildcard.dynamic != nil { (wildcard.isSynthesized, lookup.dependsOnOthers) = (true, true) }
-            return find(at: wildcard, isCacheable: isCacheable && wildcard.isSynthesized, &lookup)
+            if wildcard.dynamic != nil {
+                wildcard.synthesized = .registry
+                lookup.depend(on: .anyChange)
+            }
+            return find(at: wildcard, isCacheable: isCacheable && wildcard.dynamic != nil, &lookup)
         }
     }
 
@@ -181,7 +185,7 @@ extension Resolver {
     /// if something is registered at or below the pattern's base.
     private func matches(_ pattern: WildcardPattern, _ zone: ServedZone, _ lookup: inout Lookup) -> Bool {
         if zone.authority.isDomain { return true }
-        lookup.dependsOnOthers = true
+        lookup.depend(onName: pattern.base)
         return hasMembers(pattern.base, &lookup)
     }
 

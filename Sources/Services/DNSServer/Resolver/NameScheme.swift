@@ -14,10 +14,14 @@ package protocol NameScheme: Sendable {
     /// The intermediate names that exist even if nothing is registered, in wire format.
     var permanentNames: [[UInt8]] { get }
 
+    /// Whether its responses differ between instances that are passing and those in the warning state.
+    var readsHealth: Bool { get }
+
     /// The domain's SOA, unless a zone file provides one.
     var authority: ServedZone.Authority { get }
 
-    /// Finds the records for `lookup.queryName`, which is below the domain.
+    /// Finds the records for `lookup.queryName`, which is below the domain. A result that may be cached needs a call of
+    /// `Lookup.depend` for each service that was read.
     ///
     /// - Parameter zone: The number of the domain's zone, for negative results.
     func find(_ lookup: inout Lookup, zone: Int, using resolver: Resolver) -> LookupResult
@@ -30,6 +34,7 @@ package protocol NameScheme: Sendable {
 }
 
 extension NameScheme {
+    package var readsHealth: Bool { false }
     package func registryName(for name: [UInt8], in domains: Domains) -> [UInt8]? { nil }
     package func pointers(_ lookup: Lookup, using resolver: Resolver) -> [PlainRecord] { [] }
 }

@@ -64,7 +64,7 @@ struct QueryWildcards {
         if hasAsterisk ? resolver.isForUpdate && lookup.outerChain.isEmpty : hasRecords { return nil }
         guard let base = resolver.node(of: pattern.base) else {
             if hasRecords || found == nil && resolver.coveringWildcard(lookup.queryName)?.dynamic != nil {
-                lookup.dependsOnOthers = true
+                lookup.depend(on: .anyChange)
                 if !resolver.belongsToService(pattern.base) { return nil }
             }
             guard resolver.exactLocation(of: pattern.base) != nil else { return .nxdomain(zone: zone) }
@@ -73,16 +73,25 @@ struct QueryWildcards {
         guard resolver.canWalk(below: base, priority: pattern.matchesAll ? .high : .low, &lookup) else {
             return .sections(Sections(), nil)
         }
-        lookup.dependsOnOthers = true
         lookup.notes?.notePattern()
         var members: [NameMember] = []
-        if resolver.readTree(&lookup, { $0.isLeaf(base) }) {
+        let isLeaf: Bool = resolver.readTree(&lookup) { $0.isLeaf(base) }
+        if isLeaf {
             // SkyDNS reads the base first and, if it is a leaf, returns it.
             members = resolver.members(below: base, &lookup)
         } else {
             match(base, pattern.descent[...], &members, &lookup)
             members = Resolver.collapse(members)
             if lookup.isPartial { resolver.noteSample(of: base, &lookup) }
+        }
+        let labels: [[UInt8]] = pattern.descent.compactMap(\.self)
+        if let first = members.first, !labels.isEmpty, !isLeaf, !base.isDerived, !lookup.isPartial {
+            // Only names with these labels can match, and the base stays as it is while it has a match.
+            for label in labels { lookup.depend(on: ChangeScope(label: label)) }
+            // The members may get a policy.
+            if let service = TreeName.parent(of: first.name), service != pattern.base { lookup.depend(onName: service) }
+        } else {
+            lookup.depend(onName: pattern.base)
         }
         if members.isEmpty, hasRecords, !pattern.matchesAll { return nil }
         let isAtBase = pattern.matchesAll && WildcardPattern.cacheType(lookup) != nil

@@ -61,7 +61,7 @@ extension Resolver {
         _ lookup: inout Lookup
     ) -> Sections {
         let folded = TreeName.folded(target)
-        lookup.dependsOnOthers = true
+        depend(onTarget: folded, &lookup)
         let isShown = domains.mayShow(folded, lookup.tenant)
         if let from = aliasOwner ?? chain.last { lookup.notes?.note(alias: from, to: folded, isShown: isShown) }
         // Don't reveal whether a name of another tenant exists.
@@ -80,6 +80,13 @@ extension Resolver {
             return local
         }
         return externalSections(of: target, through: route, types: types, chain: chain + [folded], &lookup)
+    }
+
+    /// Lets a response be cached only until a lowercased name that it refers to changes, or gets another route.
+    func depend(onTarget name: [UInt8], _ lookup: inout Lookup) {
+        // Any instance can take the address of a reverse name.
+        lookup.depend(on: ReverseName.isReverse(name) ? .anyChange : ChangeScope(name: name))
+        if router.stubs != nil { lookup.depend(on: StubMatcher.scope) }
     }
 
     /// Resolves the target of an alias from our zones and the registry. Returns nil if another server must be queried.
@@ -104,6 +111,8 @@ extension Resolver {
         if dependsOnAddresses || (!hasOwnData && isSynthesized(folded, &lookup)) {
             return sections(asQueryFor: folded, types: types, chain: chain, &lookup)
         }
+        // Which wildcard covers a missing name depends on its ancestors.
+        if exact == nil, zone != nil { lookup.depend(on: .anyChange) }
         guard let location = exact ?? coveringWildcard(folded) else {
             return zone.map { missingSections(at: folded, zone: $0, &lookup) }
         }
@@ -229,6 +238,9 @@ extension Resolver {
     /// Returns the records that this server has for the addresses of a target, or nil if it has no data at that name.
     package func localAddresses(of target: [UInt8], _ lookup: inout Lookup) -> [PlainRecord]? {
         let name = TreeName.folded(target)
+        let isInZone: Bool = zone(of: name) != nil
+        if isInZone || !lookup.dependencies.isEmpty { depend(onTarget: name, &lookup) }
+        if isInZone, exactLocation(of: name) == nil { lookup.depend(on: .anyChange) }
         let route = route(of: name, types: Self.addressTypes, &lookup)
         let notes = lookup.suspendNotes()
         defer { lookup.notes = notes }
@@ -285,7 +297,9 @@ extension Resolver {
             lookup.type = type
             switch find(&lookup) {
             case .forward: return nil
-            case .nxdomain(let zone): return missingSections(at: name, zone: zone, &lookup)
+            case .nxdomain(let zone):
+                lookup.depend(on: .anyChange)
+                return missingSections(at: name, zone: zone, &lookup)
             case .sections(let found, let location):
                 if location == nil { lookup.isCacheable = false }
                 if combined?.answers.isEmpty ?? true { combined = found } else { combined?.answers += found.answers }

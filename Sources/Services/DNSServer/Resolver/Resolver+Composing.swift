@@ -12,6 +12,9 @@ extension Resolver {
         let found = failingUnresolvedAlias(found, &lookup)
         let location = lookup.inputs.externals.isEmpty && lookup.isCacheable ? location : nil
         lookup.isCacheable = location != nil
+        guard found.addresses.isEmpty else {
+            return .answer(compose(addresses: found.addresses, policy: found.policy, lookup), location: location)
+        }
         if found.answers.isEmpty, !found.end.isInconclusive {
             var answer = ComposedAnswer.noData(lookup.type)
             answer.validUntil = lookup.validUntil
@@ -227,12 +230,7 @@ extension PlainRecord {
     fileprivate mutating func merge(_ other: PlainRecord, _ lookup: Lookup) {
         ttl = min(ttl, other.ttl)
         weight += other.weight
-        guard deadlineSlot != LeaseDeadlines.none, deadlineSlot != other.deadlineSlot else { return }
-        func left(_ slot: UInt32) -> Int64 {
-            slot == LeaseDeadlines.none
-                ? .max : lookup.inputs.deadlines.answerMilliseconds(slot, now: lookup.inputs.now)
-        }
-        if left(other.deadlineSlot) > left(deadlineSlot) { deadlineSlot = other.deadlineSlot }
+        deadlineSlot = lookup.longerLease(deadlineSlot, other.deadlineSlot)
     }
 }
 

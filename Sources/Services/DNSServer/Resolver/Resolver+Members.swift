@@ -19,6 +19,11 @@ package struct NameMember {
         (self.entry, self.registration, self.name) = (entry, registration, name)
     }
 
+    init?(_ found: ViewTree.Found) {
+        guard let registration = found.entry.registration else { return nil }
+        self.init(entry: found.entry, registration: registration, name: found.name.name)
+    }
+
     /// Returns a copy with the host replaced, or `self` if `host` is nil.
     package func moved(to host: ServiceHost?) -> NameMember {
         guard let host else { return self }
@@ -60,14 +65,34 @@ extension Resolver {
 
     /// Returns the registrations that a name resolves to (see `ViewTree.Scope`), in no particular order. Duplicates are
     /// merged, except in PTR queries.
+    package func members(
+        below node: NameNode, filter: ViewTree.MemberFilter = ViewTree.MemberFilter(), _ lookup: inout Lookup
+    ) -> [NameMember] {
+        members(below: node, filter: filter, test: MemberTest(), &lookup)
+    }
+
+    /// The same for a name that returns only some of the registrations.
     ///
     /// - Parameters:
+    ///   - id: Identifies the two functions, whose results for a large set are cached. The default is the query name.
     ///   - choose: Maps each registration, returning nil if it does not belong to the name.
     ///   - isEligible: Returns false for a member that the name must treat as unhealthy.
     package func members(
-        below node: NameNode, filter: ViewTree.MemberFilter = ViewTree.MemberFilter(), _ lookup: inout Lookup,
-        choosing choose: (NameMember) -> NameMember? = { $0 }, eligible isEligible: (NameMember) -> Bool = { _ in true }
+        below node: NameNode, filter: ViewTree.MemberFilter = ViewTree.MemberFilter(), id: [UInt8]? = nil,
+        _ lookup: inout Lookup, choosing choose: (NameMember) -> NameMember?,
+        eligible isEligible: (NameMember) -> Bool = { _ in true }
     ) -> [NameMember] {
+        withoutActuallyEscaping(choose) { choose in
+            withoutActuallyEscaping(isEligible) { isEligible in
+                let test = MemberTest(id: id ?? lookup.queryName, choose: choose, isEligible: isEligible)
+                return members(below: node, filter: filter, test: test, &lookup)
+            }
+        }
+    }
+
+    private func members(below node: NameNode, filter: ViewTree.MemberFilter, test: MemberTest, _ lookup: inout Lookup)
+        -> [NameMember]
+    {
         guard lookup.hasStepsLeft else {
             lookup.markSampled()
             return []
@@ -77,26 +102,24 @@ extension Resolver {
             lookup.hasLostName = true
             return []
         }
-        if part.dependsOnOthers { lookup.dependsOnOthers = true }
+        if part.dependsOnOthers { lookup.depend(on: .anyChange) }
         let named: NamedService? = service(namedBy: node, lookup)
-        if let named, named.policy.prefersLocal { readAbsentMembers(of: named, &lookup, choosing: choose) }
+        if let named, named.policy.prefersLocal { readAbsentMembers(of: named, &lookup, choosing: test.choose) }
         if !part.isWhole, Self.failoverTypes.contains(lookup.type), let policy = named?.policy,
-            let preferred = scanForBestTier(
-                below: node, policy: policy, first: part, filter: filter, &lookup, choosing: choose,
-                eligible: isEligible)
+            let preferred = bestTier(below: node, policy: policy, filter: filter, test: test, &lookup)
         {
             lookup.notes?.find(preferred, at: node, named: view.read { $0.tree.ownName(of: node) }, of: nil)
             return Self.collapse(preferred)
         }
-        if part.isLarge { lookup.validUntil = min(lookup.validUntil, lookup.inputs.now + lookup.sampleMilliseconds) }
+        if part.isLarge { lookup.markLarge() }
         if !part.isWhole { noteSample(of: node, &lookup) }
-        let members = Self.members(of: part.elements)
+        let members: [NameMember] = part.elements.compactMap(NameMember.init)
         if let notes = lookup.notes {
             let (top, total) = readTree(&lookup) { ($0.ownName(of: node), $0.memberCount(of: node)) }
             notes.find(members, at: node, named: top, of: part.isWhole ? nil : total)
             if let (others, scope) = readTree(&lookup, { $0.hiddenMembers(below: node, filter: filter) }) {
                 notes.hide(
-                    Self.members(of: others), by: scope, at: node, keeping: members,
+                    others.compactMap(NameMember.init), by: scope, at: node, keeping: members,
                     hasSiteFailover: hasSiteFailover(at: node.name))
             }
             if filter.isOwnOnly, part.isWhole, total > members.count {
@@ -107,8 +130,8 @@ extension Resolver {
         var wanted: [NameMember] = []
         wanted.reserveCapacity(members.count)
         for found in members {
-            guard let member = choose(found) else { continue }
-            if isEligible(member) { wanted.append(member) } else { lookup.locality.absent.append(member) }
+            guard let member = test.choose(found) else { continue }
+            if test.isEligible(member) { wanted.append(member) } else { lookup.locality.absent.append(member) }
         }
         return lookup.type == .ptr ? wanted : Self.collapse(wanted)
     }
@@ -119,16 +142,6 @@ extension Resolver {
         lookup.markSampled()
         if readTree(&lookup, { $0.hasExplicitWeights(below: node) }) { lookup.scalesWeights = false }
         if hasPolicies { lookup.sample = .init(service: service(namedBy: node, lookup)?.service) }
-    }
-
-    private static func members(of found: [ViewTree.Found]) -> [NameMember] {
-        var members: [NameMember] = []
-        members.reserveCapacity(found.count)
-        for each in found {
-            guard let registration = each.entry.registration else { continue }
-            members.append(NameMember(entry: each.entry, registration: registration, name: each.name.name))
-        }
-        return members
     }
 
     /// Merges duplicate members, keeping the one in the best condition, and then the one with the smallest key.

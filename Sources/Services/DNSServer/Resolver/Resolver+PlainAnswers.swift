@@ -4,13 +4,20 @@ import RegistryStore
 /// A fast path for composing responses of plain registrations (`PlainMember`), which are the common case. It produces
 /// the same records as `find` and `compose` at a tenth of the cost.
 extension Resolver {
-    /// Returns the A or SRV response for a name with only plain registrations, or nil if the general path is needed.
+    /// Returns the A, AAAA or SRV response for a name with only plain registrations, or nil if the general path is
+    /// needed.
     func plainAnswer(_ lookup: inout Lookup) -> ComposedResult? {
-        guard lookup.type == .a || lookup.type == .srv, lookup.notes == nil, lookup.tenant != nil,
+        guard lookup.acceptsAddressList || lookup.type == .srv, lookup.notes == nil, lookup.tenant != nil,
             let location = plainLocation(lookup), let node = location.node,
-            siteContent(at: lookup.queryName, beside: location) == nil,
-            let (members, targets) = plainMembers(at: location, node, &lookup)
+            siteContent(at: lookup.queryName, beside: location) == nil
         else { return nil }
+        guard let (members, targets) = plainMembers(at: location, node, &lookup) else {
+            let filter = ViewTree.MemberFilter(isOwnOnly: !configuration.subtreeAnswers && !location.isWildcard)
+            return addressList(below: node, filter: filter, &lookup).map {
+                finish($0.sections, location: location, &lookup)
+            }
+        }
+        if lookup.type == .aaaa { return .answer(.noData(.aaaa), location: location) }
         if let sole = soleAnswer(members, at: location) { return .answer(sole, location: location) }
         let defaults = configuration.defaults
         var answer = ComposedAnswer(type: lookup.type)

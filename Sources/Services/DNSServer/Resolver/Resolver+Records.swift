@@ -62,7 +62,6 @@ extension Resolver {
     func add(_ record: PlainRecord, to sections: inout Sections, _ lookup: inout Lookup) {
         sections.answers.append(record)
         guard record.type != .cname, record.type != .ptr, let target = record.target else { return }
-        if zone(of: TreeName.folded(target)) != nil { lookup.dependsOnOthers = true }
         sections.additionals += localAddresses(of: target, &lookup) ?? []
     }
 
@@ -98,8 +97,7 @@ extension Resolver {
         of zone: ServedZone.Authority, owner: [UInt8], ttl: UInt32, _ lookup: inout Lookup
     ) -> PlainRecord {
         let override = zones.authoritySettings.soaOverrides[zone.apex]
-        // A new serial counts as a change of the view, which invalidates the responses that depend on others.
-        if override != nil { lookup.dependsOnOthers = true }
+        if override != nil || zones.authoritySettings.allowsTransfers { lookup.depend(on: .serials) }
         let zone = zone.applying(override)
         var rdata = zone.mname + zone.rname
         // Without a serial from a zone file, the serial is the Unix time rounded down to the hour.
@@ -183,7 +181,7 @@ extension Resolver {
         let now = lookup.inputs.unixSeconds
         return view.read { $0.updateSerials.serial(of: zone.authority, unixSeconds: now) }.map { serial in
             // An ANY response includes the record, and is cached.
-            lookup.dependsOnOthers = true
+            lookup.depend(on: .anyChange)
             return SOAOverride(serial: serial)
         }
     }
@@ -255,7 +253,7 @@ extension Resolver {
         addDynamicRecords(
             at: location, owner: name, types: [lookup.type], chain: [name], mayAlias: true, to: &sections, &lookup)
         // A new zone above the name changes the response.
-        lookup.dependsOnOthers = true
+        lookup.depend(on: .anyChange)
         return sections.answers.isEmpty ? nil : (sections, location)
     }
 }

@@ -202,7 +202,7 @@ extension Resolver {
             return
         }
         guard seen.insert(TreeName.folded(target)).inserted else { return }
-        lookup.dependsOnOthers = true
+        depend(onTarget: TreeName.folded(target), &lookup)
         let notes = lookup.suspendNotes()
         defer { lookup.notes = notes }
         let addresses: [PlainRecord] = localAddresses(of: target, &lookup) ?? externalAddresses(of: target, &lookup)
@@ -222,7 +222,7 @@ extension Resolver {
             if !domains.haveSameTenant(name, member.name) { name = member.name }
             let target = names.hostName(of: name)
             // A derived name above the query name can change owner without any change in the queried subtree.
-            if name != member.name, target != name { lookup.dependsOnOthers = true }
+            if name != member.name, target != name { lookup.depend(on: .anyChange) }
             return target
         case .name(let text):
             return TreeName.make(text: text).map { TreeName.stripped($0, member.registration.targetStrip) }
@@ -286,7 +286,7 @@ extension Resolver {
 }
 
 extension ServiceHost {
-    fileprivate var isName: Bool {
+    var isName: Bool {
         if case .name = self { return true }
         return false
     }

@@ -34,7 +34,7 @@ package struct Resolver {
     /// Whether a walk over the registrations at and below a node fits into the step budget. Checked before the walk.
     func canWalk(below node: NameNode, priority: SlowQueryQueue.Priority = .high, _ lookup: inout Lookup) -> Bool {
         guard lookup.stepBudget != nil else { return true }
-        return lookup.canAfford(steps: view.readTree { $0.walkCost(below: node) }, priority: priority)
+        return lookup.canAfford(steps: view.readTree { $0.walkCost(below: node) }, of: node.scope, priority: priority)
     }
 
     // MARK: Names and zones
@@ -111,7 +111,7 @@ package struct Resolver {
         if let treeNode = node, treeNode.isDerived, let file, file.hasRecords { node = nil }
         var location = NameLocation(node: node, file: file, dynamic: dynamic)
         location.site = siteContent(at: name, beside: location)
-        location.isSynthesized = location.isEmpty
+        if location.isEmpty { location.synthesized = .registry }
         return location.isEmpty && location.site?.exists != true ? nil : location
     }
 
@@ -205,6 +205,8 @@ package struct Resolver {
     /// if the name has no other instances, or if it depends on another site.
     func limitNegativeTTL(of name: [UInt8], types: Set<RRType>, _ lookup: inout Lookup) {
         lookup.readsUnavailableNames = true
+        // A response without dependencies is cached at its own name, which such an instance invalidates directly.
+        for source in lookup.dependencies.isEmpty ? [] : instanceNames(for: name) { lookup.depend(onName: source) }
         for source in view.sites == nil ? [] : instanceNames(for: name) {
             guard let content = siteContent(at: source, beside: NameLocation(node: node(of: source))) else { continue }
             lookup.maxNegativeTTL = UnavailableNames.maxNegativeTTL

@@ -104,7 +104,7 @@ package struct ReverseNames {
         guard found?.file?[.cname] == nil else { return nil }
         if lookup.type == .ptr {
             // A new instance with this address changes the response without changing the tree at this name.
-            lookup.dependsOnOthers = true
+            lookup.depend(on: .anyChange)
             let keys = keyPointers(&lookup)
             guard keys.isEmpty else {
                 noteOverriddenInstances(lookup)

@@ -59,13 +59,13 @@ struct ServiceNames {
     func find(
         _ name: VirtualName, found: NameLocation?, zone: Int, _ lookup: inout Lookup
     ) -> LookupResult {
-        lookup.dependsOnOthers = true
         var members: [NameMember] = []
         var pointers: [[UInt8]] = []
         var exists = found != nil
         var owner: [UInt8]?
         switch name {
         case .branch(let under):
+            lookup.depend(on: resolver.view.sites == nil ? ChangeScope(name: under) : .anyChange)
             exists = exists || resolver.hasMembers(under, &lookup) || resolver.isAboveRemoteNames(under)
         case .service(let label, let isUDP, let under):
             members = serviceMembers(label, isUDP: isUDP, under: under, &lookup)
@@ -139,6 +139,7 @@ struct ServiceNames {
         _ label: [UInt8], isUDP: Bool, under: [UInt8], _ lookup: inout Lookup,
         where isWanted: (NameMember) -> Bool = { _ in true }
     ) -> [NameMember] {
+        lookup.depend(on: ChangeScope(label: label))
         let wanted: EndpointProtocol = isUDP ? .udp : .tcp
         func isListed(_ member: NameMember) -> Bool {
             // A pod is also in the tree under its host name, but DNS-SD must list it only once.
@@ -164,6 +165,7 @@ struct ServiceNames {
     /// Returns `_S._tcp.<domain>` and `_S._udp.<domain>` for the services directly below the domain, up to the sample
     /// limit.
     private func browsedServices(domain: [UInt8], _ lookup: inout Lookup) -> [[UInt8]] {
+        lookup.depend(onName: domain)
         guard let top = resolver.node(of: domain), resolver.canWalk(below: top, &lookup) else { return [] }
         let instances = resolver.readTree(&lookup) { $0.instances(below: top) }
         if !instances.isWhole { lookup.markSampled() }
@@ -194,7 +196,10 @@ struct ServiceNames {
     ) -> [NameMember] {
         guard let namespace = TreeName.parent(of: service),
             TreeName.parent(of: namespace).map(resolver.domains.isDomain) == true,
-            resolver.domains.mayShow(service, lookup.tenant), let node = resolver.names.node(of: service),
+            resolver.domains.mayShow(service, lookup.tenant)
+        else { return [] }
+        lookup.depend(onName: service)
+        guard let node = resolver.names.node(of: service),
             resolver.readTree(&lookup, { $0.reserved.contains(Reservation(.namespace, service)) })
         else { return [] }
         let portName = String(decoding: label, as: UTF8.self)

@@ -40,6 +40,10 @@ enum DNSMetrics {
                 "regdns_dns_known_members",
                 "Instances of large services that are cached to speed up building the next DNS response.",
                 dns.view.counts.known),
+            .counter(
+                "regdns_dns_known_set_evictions_total",
+                "Large services whose cached instances were evicted, so that their next DNS response reads them all.",
+                dns.view.read { $0.tree.largeSets.evictions }),
             .gauge(
                 "regdns_dns_retained_names",
                 "Names of services and Kubernetes namespaces that stay reserved after their last instance is gone.",

@@ -25,7 +25,6 @@ package final class PeerSites: Sendable {
     /// The peers, in the order of `--peer-site`.
     package let names: [String]
     fileprivate let observers = Mutex<[Observer]>([])
-    let changes = ScopeChanges()
     /// Never locked under the view's lock.
     fileprivate let state: Mutex<[String: Peer]>
     /// A bit for the hash of each label whose service has ever had site failover.
@@ -48,20 +47,25 @@ package final class PeerSites: Sendable {
         return failoverLabels[word].load(ordering: .acquiring) & mask != 0
     }
 
-    /// Any option of a policy may change the responses for remote instances.
-    func policyDidChange(of service: String, hasFailover: Bool) {
-        let labels: Set<String> = TreeLabel.queryLabels(of: service)
-        for label in labels where hasFailover {
+    /// Adds the labels of a service to the filter of `mayFailOver`.
+    func noteFailover(of service: String) {
+        for label in TreeLabel.queryLabels(of: service) {
             let (word, mask): (Int, UInt64) = Self.position(of: label.utf8)
             failoverLabels[word].bitwiseOr(mask, ordering: .releasing)
         }
-        changes.invalidate(labels.map { ChangeScope($0) })
     }
 
     @inline(__always)
     private static func position(of label: some Sequence<UInt8>) -> (word: Int, mask: UInt64) {
         let hash: UInt64 = FNV1a(label).value
         return (Int(hash >> 6 & 1_023), 1 << (hash & 63))
+    }
+}
+
+extension ChangeScope {
+    /// Returns the scopes of all labels by which a query can name a lowercased service.
+    static func all(ofService service: String) -> [ChangeScope] {
+        TreeLabel.queryLabels(of: service).map { ChangeScope(label: $0.utf8) }
     }
 }
 
@@ -78,16 +82,14 @@ extension DNSView {
     /// - Parameter services: The services that are affected, or nil for all.
     package func update(site: String, services: Set<String>?, _ change: (inout PeerSites.Peer) -> Void) {
         guard let sites else { return }
-        let scopes: [ChangeScope]? = services?.flatMap { TreeLabel.queryLabels(of: $0.lowercased()) }.map {
-            ChangeScope($0)
-        }
+        let scopes: [ChangeScope] =
+            services?.flatMap { ChangeScope.all(ofService: $0.lowercased()) } ?? [.configuration]
         // Returning the old value frees it outside the lock.
         _ = sites.state.withLock { peers -> PeerSites.Peer? in
             guard var peer = peers[site] else { return nil }
             change(&peer)
             // Under the lock, so that no old response is served after a new one.
-            if let scopes { sites.changes.invalidate(scopes) } else { sites.changes.invalidateAll() }
-            noteExternalChange()
+            invalidate(scopes)
             return peers.updateValue(peer, forKey: site)
         }
         for observer in sites.observers.withLock({ $0 }) { observer(site, services) }

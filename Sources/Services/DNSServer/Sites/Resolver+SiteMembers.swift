@@ -14,13 +14,11 @@ extension Resolver {
     private func allSiteMembers(at name: [UInt8], using wanted: EndpointProtocol? = nil, _ lookup: inout Lookup)
         -> [NameMember]?
     {
-        guard view.sites != nil,
-            let content = siteContent(at: name, beside: NameLocation(node: node(of: name)), using: wanted)
-        else {
-            return nil
+        guard view.sites != nil else { return nil }
+        lookup.depend(onName: name)
+        return siteContent(at: name, beside: NameLocation(node: node(of: name)), using: wanted).flatMap {
+            members(of: $0, &lookup)
         }
-        lookup.dependsOnOthers = true
-        return members(of: content, &lookup)
     }
 
     /// The same for the labels `SERVICE[.TAG]`. Without a site, they have remote members only through failover.
@@ -35,7 +33,7 @@ extension Resolver {
     /// Returns the peer sites that a service's policy can fail over to, in order and as labels.
     package func failoverSites(ofService label: [UInt8], _ lookup: inout Lookup) -> [[UInt8]] {
         guard let peers = view.sites?.peers else { return [] }
-        lookup.dependsOnOthers = true
+        lookup.depend(on: ChangeScope(label: label))
         let text = String(decoding: label, as: UTF8.self)
         let order: [String]? = readTree(&lookup) { tree in
             tree.failoverService(withLabel: text).flatMap { tree.siteFailovers.values[$0] }
@@ -52,7 +50,7 @@ extension Resolver {
         guard view.sites != nil else { return nil }
         // A new policy invalidates only the names in the tree.
         let mayGainPolicy: Bool = location.node == nil && location.file?.zone.authority.isDomain != false
-        if !location.isEmpty, location.site != nil || mayGainPolicy { lookup.dependsOnOthers = true }
+        if !location.isEmpty, mayGainPolicy { lookup.depend(on: .anyChange) }
         guard var found = location.site.flatMap({ members(of: $0, &lookup) }) else { return nil }
         if lookup.type == .txt, let node = location.node {
             found += members(below: node, &lookup) { $0.registration.host == .none ? $0 : nil }
@@ -60,17 +58,8 @@ extension Resolver {
         return Self.collapse(found)
     }
 
-    /// Lets the response for a name without local data outlast changes to other services.
-    func cacheBySiteScope(_ location: NameLocation, zone: Int, _ lookup: inout Lookup) {
-        guard let sites = view.sites, location.isEmpty, let content = location.site, let scope = content.scope else {
-            return
-        }
-        lookup.cache(
-            as: ProvidedResponses.Key(
-                owner: sites.changes, name: lookup.queryName, scope: scope, changes: content.changes, zone: zone))
-    }
-
     private func members(of content: SiteContent, _ lookup: inout Lookup) -> [NameMember]? {
+        lookup.depend(on: content.scope)
         if let notes = lookup.notes { explain(content, to: notes) }
         switch content.instances {
         case .missing: return nil
@@ -84,7 +73,7 @@ extension Resolver {
         case .target(let site, let service, let label, let entry):
             return members([(label, entry)], of: service, in: site)
         case .remote(let site, let name, let service, let subset):
-            guard lookup.canAfford(steps: service.instances.count) else { return [] }
+            guard lookup.canAfford(steps: service.instances.count, of: content.scope) else { return [] }
             lookup.steps += service.instances.count
             var healthy: [(label: String, entry: Entry)] = service.instances.compactMap { label, instance in
                 instance.entry.isAnswered && instance.isIn(subset) ? (label, instance.entry) : nil
@@ -96,7 +85,7 @@ extension Resolver {
             if healthy.count > ViewTree.maxUnsampledMembers {
                 healthy.shuffle()
                 lookup.sampleMilliseconds = Self.remoteSampleMilliseconds
-                lookup.validUntil = min(lookup.validUntil, lookup.inputs.now + lookup.sampleMilliseconds)
+                lookup.markLarge()
             } else {
                 healthy.sort { $0.label < $1.label }
             }

@@ -17,10 +17,8 @@ struct SiteContent {
     }
 
     var instances: Instances
-    /// Set if the response changes only with this scope, as long as the name has no local data.
-    var scope: ChangeScope?
-    /// The count of `PeerSites.changes` before the data was read.
-    var changes: UInt64 = 0
+    /// The scope with which `instances` changes.
+    var scope: ChangeScope = .anyChange
     var failover: SiteFailover?
 
     var exists: Bool { if case .missing = instances { false } else { true } }
@@ -40,24 +38,20 @@ extension Resolver {
             sites.mayFailOver(name[1...].prefix(Int(name[0]))) || SiteName.mayMatch(name),
             let labels = siteLabels(of: name)
         else { return nil }
-        let changes: UInt64 = sites.changes.count
-        var content: SiteContent?
         switch SiteName(labels) {
         // The first label is then a zone, even if a service has the same name.
         case nil where ZoneName(name) != nil: return nil
-        case nil: content = failover(at: name, labels, beside: local, using: wanted, sites)
+        case nil: return failover(at: name, labels, beside: local, using: wanted, sites)
         case _ where overridesGeneratedName(local): return nil
-        case .target(let path): content = target(path, sites)
+        case .target(let path): return target(path, sites)
         case .service(let site?, let label, let subdomain):
-            content = service(label, subdomain: subdomain, at: TreeName.stripped(name, 2), in: site, sites)
+            return service(label, subdomain: subdomain, at: TreeName.stripped(name, 2), in: site, sites)
         case .service(nil, let label, _):
             let base: [UInt8] = TreeName.stripped(name, 1)
             let isLoaded: Bool = sites.peers.values.allSatisfy { !$0.lacks(label) }
             let exists: Bool = node(of: base) != nil || isAboveRemoteNames(base)
-            content = SiteContent(instances: exists ? .below : isLoaded ? .missing : .notLoaded)
+            return SiteContent(instances: exists ? .below : isLoaded ? .missing : .notLoaded)
         }
-        content?.changes = changes
-        return content
     }
 
     /// Whether a name is above the SRV targets, or a service or subdomain that has healthy instances in a peer site.
@@ -97,7 +91,8 @@ extension Resolver {
                 !view.inspect({ $0.conditions(of: label, subset, at: node) })
                     .isSubset(of: [.failing])
             else { return SiteContent(instances: .missing) }
-            return SiteContent(instances: .local(node, isInSubdomain: !subdomain.isEmpty))
+            return SiteContent(
+                instances: .local(node, isInSubdomain: !subdomain.isEmpty), scope: ChangeScope(label: label.utf8))
         }
         guard let peer = sites.peers[site] else { return nil }
         guard let (name, service) = peer.copy?.service(withLabel: label), service.resolves(subset)
@@ -105,7 +100,7 @@ extension Resolver {
             return SiteContent(instances: peer.lacks(label) ? .notLoaded : .missing)
         }
         return SiteContent(
-            instances: .remote(site: site, service: name, service, subset), scope: ChangeScope(label))
+            instances: .remote(site: site, service: name, service, subset), scope: ChangeScope(label: label.utf8))
     }
 
     private func target(_ path: [String], _ sites: PeerSites) -> SiteContent? {
@@ -120,7 +115,8 @@ extension Resolver {
             return SiteContent(instances: .missing)
         }
         return SiteContent(
-            instances: .target(site: site, service: name, label: path[2], entry), scope: ChangeScope(path[1]))
+            instances: .target(site: site, service: name, label: path[2], entry),
+            scope: ChangeScope(label: path[1].utf8))
     }
 
     private func failover(
@@ -144,7 +140,7 @@ extension Resolver {
             // A local service can take over a derived label.
             return SiteContent(
                 instances: .remote(site: site, service: service, found, subset),
-                scope: service == label ? ChangeScope(label) : nil, failover: failover)
+                scope: service == label ? ChangeScope(label: label.utf8) : .anyChange, failover: failover)
         }
         // Search paths and wildcards produce other names with this first label, such as `web.example.com.DOMAIN`.
         if local.isEmpty, labels.count > 2 || coveringWildcard(name) != nil { return nil }

@@ -1,3 +1,4 @@
+import Basics
 package import RegistryStore
 
 /// The instances that another site exports. Copies of the value share the services that have not changed.
@@ -139,14 +140,6 @@ package struct SiteCopy: Sendable {
     /// Returns the lowercased name and the instances of the service that a query label means.
     func service(withLabel label: String) -> (name: String, content: Service)? {
         services.service(withLabel: label).flatMap { name in services.values[name].map { (name, $0) } }
-    }
-}
-
-extension Dictionary where Value == Int {
-    /// Changes a count, and removes it when it reaches 0.
-    mutating func add(_ amount: Int, to key: Key) {
-        let sum: Int = self[key, default: 0] + amount
-        self[key] = sum == 0 ? nil : sum
     }
 }
 

@@ -98,7 +98,9 @@ extension ViewState {
         let old: [String] = tree.siteFailovers.values[service.name] ?? []
         if old != order { tree.changedPolicies.insert(service) }
         tree.siteFailovers.update(service.name) { $0 = order.isEmpty ? nil : order }
-        sites?.policyDidChange(of: service.name, hasFailover: !order.isEmpty)
+        if !order.isEmpty { sites?.noteFailover(of: service.name) }
+        // Any option of a policy may change the responses for remote instances.
+        if sites != nil { for scope in ChangeScope.all(ofService: service.name) { tree.invalidate(scope) } }
         guard old.isEmpty != order.isEmpty else { return sites != nil }
         // The service may never have a local instance, but a tag must not take its name. The stronger kind of
         // reservation would also hide the local instances of `WEB` behind a policy for `web`.

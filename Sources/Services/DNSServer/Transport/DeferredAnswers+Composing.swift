@@ -32,20 +32,20 @@ extension DeferredAnswers {
         @Sendable func compose(with engine: EngineBox) -> EngineBox.Outcome {
             run(engine) { $0.answer(query.bytes, externals: known, transport: query.transport, client: query.client) }
         }
-        func submit(to queue: SlowQueryQueue, _ priority: SlowQueryQueue.Priority) async -> EngineBox.Outcome {
+        func submit(to queue: SlowQueryQueue, _ lane: SlowQueryQueue.Lane) async -> EngineBox.Outcome {
             await withCheckedContinuation { continuation in
-                queue.submit(priority) { engine in
+                queue.submit(lane) { engine in
                     let outcome = engine.map(compose) ?? .response(self.failure(.servFail, nil, query))
                     continuation.resume(returning: outcome)
                 }
             }
         }
-        if let priority = query.slowPriority { return await submit(to: slowQueries, priority) }
+        if let lane = query.slowLane { return await submit(to: slowQueries, lane) }
         let outcome = engine.withLock { engine in
             defer { engine.flush(to: slowQueries.totals) }
             return compose(with: engine)
         }
         guard case .deferred(.sign(let priority)) = outcome else { return outcome }
-        return await submit(to: signingQueries, priority)
+        return await submit(to: signingQueries, .init(priority: priority))
     }
 }

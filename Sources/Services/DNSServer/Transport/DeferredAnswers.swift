@@ -120,8 +120,10 @@ package final class DeferredAnswers: Sendable {
 
     /// Accepts a query from a hot-path thread without blocking.
     package func submit(_ query: DeferredQuery) {
-        if case .slow(let priority) = query.deferral { return submitSlow(query, priority, to: slowQueries) }
-        if case .sign(let priority) = query.deferral { return submitSlow(query, priority, to: signingQueries) }
+        if case .slow(let lane) = query.deferral { return submitSlow(query, lane, to: slowQueries) }
+        if case .sign(let priority) = query.deferral {
+            return submitSlow(query, .init(priority: priority), to: signingQueries)
+        }
         if forwarder.interceptLoopProbe(query.bytes, from: query.client) {
             return send(failure(.nxDomain, nil, query), to: query)
         }
@@ -144,16 +146,19 @@ package final class DeferredAnswers: Sendable {
     }
 
     /// Uses no task and no in-flight slot, so that slow queries and forwarded ones cannot starve each other.
-    private func submitSlow(_ query: DeferredQuery, _ priority: SlowQueryQueue.Priority, to queue: SlowQueryQueue) {
-        queue.submit(priority) { engine in
+    private func submitSlow(_ query: DeferredQuery, _ lane: SlowQueryQueue.Lane, to queue: SlowQueryQueue) {
+        let changes: UInt64 = view.changeCount
+        queue.submit(lane) { engine in
             guard let engine else { return self.send(self.failure(.servFail, nil, query), to: query) }
+            engine.value.backlog.queuedAt = changes
+            defer { engine.value.backlog.queuedAt = nil }
             let outcome = self.run(engine) {
                 $0.answerUnfinished(query.bytes, transport: query.transport, client: query.client)
             }
             if case .deferred(let deferral) = outcome {
                 var query = query
                 query.deferral = deferral
-                query.slowPriority = priority
+                query.slowLane = lane
                 return self.submit(query)
             }
             self.send(outcome.bytes, to: query)

@@ -32,7 +32,7 @@ package struct DeferredQuery: Sendable {
     let path: Path
     let client: IPAddress
     /// Set once the query has turned out to be slow: it is then always composed on the slow-query thread.
-    var slowPriority: SlowQueryQueue.Priority?
+    var slowLane: SlowQueryQueue.Lane?
     /// Writes the messages of a `MessageHandler` to the TCP connection. Nil for other queries.
     var streamWriter: ResponseStream.Writer?
     var origin = Origin.client

@@ -4,9 +4,9 @@ import RegistryStore
 /// A precomputed response for one name and type: its records, and the offsets of their TTLs.
 ///
 /// Layout: the header (`Offset`), then one `RecordOffset` entry per record. If the flags say so, one lease slot per
-/// record (`ownLeases`) and the extension (`ExtensionOffset`) follow. The body comes next, with TTLs that are not yet
-/// capped by a lease, and then the `SignedTable` or `SelectionTable`, if there is one. A response with one address
-/// takes 56 bytes. A `SoleRegistration` uses other fields after the flags.
+/// record (`ownLeases`), the `Dependencies` (`stamped`) and the extension (`ExtensionOffset`) follow. The body comes
+/// next, with TTLs that are not yet capped by a lease, and then the `SignedTable` or `SelectionTable`, if there is one.
+/// A response with one address takes 56 bytes. A `SoleRegistration` uses other fields after the flags.
 ///
 /// SAFETY: `make` computes every offset in the block from the sizes that it allocates. A value is valid while its owner
 /// holds it or, once published, inside the epoch in which it was loaded. Record numbers are below `recordCount`.
@@ -62,7 +62,7 @@ package struct AnswerBlock {
         static let uniformTTL: UInt16 = 4
         /// The answer records are rotated.
         static let rotatesAnswers: UInt16 = 8
-        /// The response is valid only while the view's change count equals `viewStamp`.
+        /// The response is valid only until one of its `Dependencies` changes after `viewStamp`.
         static let stamped: UInt16 = 16
         /// Records were omitted, so TC is set.
         static let partial: UInt16 = 32
@@ -92,6 +92,7 @@ package struct AnswerBlock {
     private static let recordSize = 4
     private static let slotSize = 4
     private static let extensionSize = 24
+    private static let dependenciesSize: Int = 16
     /// The size of an A record: a pointer to its name, then type, class, TTL, length and address.
     static let addressSize = 16
 
@@ -103,7 +104,8 @@ package struct AnswerBlock {
         let count = answer.records.count + answer.addresses.count
         let bytes = records.count + answer.addresses.count * addressSize
         let slots = Offset.records + count * recordSize
-        let extensionStart = slots + (flags & Flag.ownLeases == 0 ? 0 : count * slotSize)
+        let dependencies: Int = slots + (flags & Flag.ownLeases == 0 ? 0 : count * slotSize)
+        let extensionStart = dependencies + (flags & Flag.stamped == 0 ? 0 : dependenciesSize)
         let body = extensionStart + (flags & Flag.extended == 0 ? 0 : extensionSize)
         let table = answer.selection == nil ? signedTable.count : SelectionTable.size(count: answer.rotating.count)
         let result = unsafe AnswerBlock(block: .allocate(body + bytes + table))
@@ -143,9 +145,10 @@ package struct AnswerBlock {
             let data = WireFormat.addressDataSize << 32 | UInt64(record.address)
             unsafe block.store((ttl << 48 | data).bigEndian, at: body + start + 8)
         }
+        if let stamp = answer.stamp { unsafe block.store(stamp.dependencies.numbers, at: dependencies) }
         if flags & Flag.extended != 0 {
             unsafe block.store(
-                answer.viewStamp ?? UInt64(bitPattern: answer.cachedSince ?? 0),
+                answer.stamp?.changes ?? UInt64(bitPattern: answer.cachedSince ?? 0),
                 at: extensionStart + ExtensionOffset.stamp)
             unsafe block.store(answer.validUntil, at: extensionStart + ExtensionOffset.validUntil)
             unsafe block.store(answer.uniformTTLCap ?? UInt32.max, at: extensionStart + ExtensionOffset.ttlCap)
@@ -161,7 +164,7 @@ package struct AnswerBlock {
     private static func flags(of answer: ComposedAnswer) -> UInt16 {
         var flags: UInt16 = 0
         if answer.uniformTTLCap != nil { flags |= Flag.uniformTTL }
-        if answer.viewStamp != nil { flags |= Flag.stamped }
+        if answer.stamp != nil { flags |= Flag.stamped }
         if answer.cachedSince != nil { flags |= Flag.forwarded }
         if answer.rotating.count > 1 { flags |= Flag.rotatesAnswers }
         if answer.rotatingAdditionals.count > 1 { flags |= Flag.rotatesAdditionals }
@@ -195,8 +198,8 @@ package struct AnswerBlock {
     /// An upper limit for the size in bytes of the block of a signed answer without alternatives.
     package static func maxSize(of answer: ComposedAnswer) -> Int {
         let count = answer.records.count
-        return Offset.records + count * (recordSize + slotSize) + extensionSize + answer.body.count
-            + SignedTable.size(entries: count)
+        return Offset.records + count * (recordSize + slotSize) + dependenciesSize + extensionSize
+            + answer.body.count + SignedTable.size(entries: count)
     }
 
     /// The size in bytes.
@@ -311,12 +314,20 @@ package struct AnswerBlock {
         return variant == self.variant
     }
 
-    /// Whether the response is still valid: it has not expired and, if stamped, the view has not changed.
+    /// Whether the response is still valid: it has not expired and, if it is stamped, its dependencies are unchanged.
+    ///
+    /// - Parameter changes: The view's change count.
     @inline(__always)
-    func isCurrent(changes: @autoclosure () -> UInt64, now: Int64) -> Bool {
+    func isCurrent(changes: @autoclosure () -> UInt64, _ scopes: @autoclosure () -> ScopeChanges, now: Int64) -> Bool {
         let flags = flags
         guard flags & Flag.extended != 0 else { return true }
-        return validUntil >= now && (flags & Flag.stamped == 0 || viewStamp == changes())
+        return validUntil >= now && (flags & Flag.stamped == 0 || viewStamp == changes() || isUnaffected(by: scopes()))
+    }
+
+    @inline(never)
+    private func isUnaffected(by scopes: ScopeChanges) -> Bool {
+        let offset: Int = bodyOffset &- Self.extensionSize &- Self.dependenciesSize
+        return unsafe scopes.areUnchanged(block.load(offset, as: SIMD8<UInt16>.self), since: viewStamp)
     }
 }
 

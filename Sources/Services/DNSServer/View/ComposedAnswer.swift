@@ -21,6 +21,8 @@ package struct ComposedAnswer: Sendable {
         /// The TTL in seconds, before it is capped by the lease.
         var ttl: UInt32
         var deadlineSlot: UInt32
+        /// The record's weight under a weighted policy.
+        var weight: Float = 0
     }
 
     var type: RRType
@@ -52,13 +54,12 @@ package struct ComposedAnswer: Sendable {
     package var additionalCount = 0
     package var records: [Record] = []
     package var body: [UInt8] = []
-    /// A compact alternative to `records` and `body` for the common case of only A records, up to 4,000.
+    /// A compact alternative to `records` and `body` for the common case of only A records.
     var addresses: [Address] = []
     /// An alternative to `records`, `body` and `addresses` that serves both A and SRV queries.
     var sole: SoleRegistration?
-    /// If set, the response is valid only while the view has this change count. Otherwise it is valid until its name
-    /// changes.
-    var viewStamp: UInt64?
+    /// What the response depends on besides its own name, and the view's change count before that was read.
+    var stamp: (dependencies: Dependencies, changes: UInt64)?
     /// When the response expires, in monotonic milliseconds.
     package var validUntil = Int64.max
     /// For a forwarded response, when its TTLs started counting down, in monotonic milliseconds.

@@ -8,8 +8,8 @@ extension DNSView {
     enum Reply {
         /// A cached response, valid until the caller leaves its epoch.
         case published(AnswerBlock)
-        /// An uncached response, which the caller must free.
-        case composed(AnswerBlock)
+        /// An uncached response, which the caller must free. One that `isCacheable` was outdated or found no room.
+        case composed(AnswerBlock, isCacheable: Bool)
         /// `maxTTL` limits the zone's negative TTL, in seconds.
         case nxdomain(zone: Int, maxTTL: UInt32 = .max)
         /// The name is outside our zones, or delegated.
@@ -19,7 +19,7 @@ extension DNSView {
         /// The name is ours, but these questions must be forwarded first.
         case external(MissingAnswers)
         /// The response needs more work than the step budget allows.
-        case slow(SlowQueryQueue.Priority)
+        case slow(SlowQueryQueue.Lane)
         /// The response needs a signature that is not cached.
         case sign(SlowQueryQueue.Priority)
     }
@@ -67,9 +67,13 @@ extension DNSView {
             }
             let signer = variant == .dnssec ? base.zones.signing : nil
             var resolution = signer?.resolve(&lookup, using: resolver) ?? resolver.resolve(&lookup)
-            if let priority = lookup.slowPriority { return .slow(Self.isCacheable(type) ? priority : .low) }
+            if let priority = lookup.slowPriority {
+                return .slow(.init(priority: Self.isCacheable(type) ? priority : .low, scope: lookup.slowScope))
+            }
             // The response took several tree reads and may mix states from before and after a change. Retry once.
-            if !isLast, lookup.dependsOnOthers || lookup.hasLostName, changeCount != base.changes {
+            if !isLast,
+                lookup.hasLostName && changeCount != base.changes || hasChanged(lookup.dependencies, since: base)
+            {
                 isLast = true
                 continue
             }
@@ -89,16 +93,19 @@ extension DNSView {
             if resolution.isNegative { resolver.limitNegativeTTL(of: queryName, types: [type], &lookup) }
             if let signer {
                 resolution = signer.addingProof(to: resolution, &lookup, using: resolver)
-                if let priority = lookup.slowPriority { return .slow(priority) }
+                if let priority = lookup.slowPriority {
+                    return .slow(.init(priority: priority, scope: lookup.slowScope))
+                }
             }
             switch lookup.missingSignature {
             case .notCached(let priority)?: return .sign(priority)
             case .signingFailed?: return .failure(.other)
             case nil: break
             }
-            if lookup.locality.audience == nil, let reply = cacheProvided(resolution, lookup, base) { return reply }
             switch resolution {
-            case .nxdomain(let zone): return .nxdomain(zone: zone, maxTTL: lookup.maxNegativeTTL)
+            case .nxdomain(let zone):
+                cacheDenial(lookup, zone: zone, base)
+                return .nxdomain(zone: zone, maxTTL: lookup.maxNegativeTTL)
             case .forward: return .forward
             case .external(let missing): return .external(missing)
             case .answer(let answer, let location):
@@ -106,6 +113,23 @@ extension DNSView {
                 return reply(answer, location, zone: parent ?? resolver.zone(of: queryName), lookup, base)
             }
         }
+    }
+
+    private func hasChanged(_ dependencies: Dependencies, since base: Base) -> Bool {
+        !dependencies.isEmpty && changeCount != base.changes
+            && !scopeChanges.areUnchanged(dependencies.numbers, since: base.changes)
+    }
+
+    /// Caches NXDOMAIN at the highest missing ancestor in a provided domain, so that one entry such as
+    /// `com.svc.cluster.local` covers every name that a search path produces below it.
+    private func cacheDenial(_ lookup: Lookup, zone: Int, _ base: Base) {
+        guard let name = lookup.deniedName else { return }
+        var answer: ComposedAnswer = .noData(SynthesizedNames.missingType)
+        answer.zone = (UInt32(truncatingIfNeeded: zone), base.zones.stamp(zone))
+        answer.stamp = (lookup.dependencies, base.changes)
+        let block: AnswerBlock = AnswerBlock.make(answer)
+        // SAFETY: nothing else refers to a block that was not published.
+        if !publish(denial: block, at: name) { unsafe block.free() }
     }
 
     /// Creates a resolver for the snapshot `base`, and sets `lookup.node`.
@@ -125,18 +149,18 @@ extension DNSView {
         var answer = answer
         answer.variant = lookup.inputs.variant
         if answer.isNoData, lookup.maxNegativeTTL != .max { answer.uniformTTLCap = lookup.maxNegativeTTL }
-        // A dynamic reverse name outside all zones depends on the view's change count, so any zone's stamp will do.
-        let zone = zone ?? (location?.dynamic == nil ? nil : 0)
+        // A reverse name outside all zones has dependencies, which include the zones, so any zone's stamp will do.
+        let zone = zone ?? (location?.dynamic == nil && location?.synthesized == nil ? nil : 0)
         if let zone { answer.zone = (UInt32(truncatingIfNeeded: zone), base.zones.stamp(zone)) }
-        if lookup.dependsOnOthers || location?.isSynthesized == true { answer.viewStamp = base.changes }
+        var dependencies: Dependencies = lookup.dependencies
+        if dependencies.isEmpty, location?.synthesized != nil { dependencies.insert(.anyChange) }
+        if !dependencies.isEmpty { answer.stamp = (dependencies, base.changes) }
         let cacheType = location.flatMap { Self.cacheType(lookup, at: $0) }
         if let cacheType { answer.type = cacheType }
         let audience: Audience? = location?.namedZone.map(Audience.namedZone) ?? lookup.locality.audience
         let block = audience.map { LocalAnswer.make(answer, for: $0) } ?? AnswerBlock.make(answer)
-        guard zone != nil, let location, cacheType != nil, publish(block, lookup, at: location, base) else {
-            return .composed(block)
-        }
-        return .published(block)
+        guard zone != nil, let location, cacheType != nil else { return .composed(block, isCacheable: false) }
+        return publish(block, lookup, at: location, base) ? .published(block) : .composed(block, isCacheable: true)
     }
 
     /// Returns the type under which a response is cached at `location`, or nil if it is not cached.

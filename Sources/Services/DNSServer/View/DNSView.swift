@@ -1,5 +1,5 @@
 import Basics
-package import DNSWire
+import DNSWire
 package import RegistryStore
 package import Synchronization
 
@@ -13,7 +13,7 @@ package final class DNSView: RegistryObserver, Sendable {
     package let table: NameTable
     let epochs: Epochs
     let synthesizedNames: SynthesizedNames
-    let providedResponses: ProvidedResponses?
+    let scopeChanges = ScopeChanges()
     /// Nil without `--site`, and in a replica, because zone transfers carry no remote instances.
     let sites: PeerSites?
     let unavailableNames: UnavailableNames
@@ -32,7 +32,7 @@ package final class DNSView: RegistryObserver, Sendable {
     /// The hash slots of `guardedNames`.
     let guarded: RawBlock?
     /// Names that exist regardless of registrations and zone files.
-    private let permanentNames: [[UInt8]]
+    let permanentNames: [[UInt8]]
     private let state: Mutex<ViewState>
     /// This and the following atomics mirror parts of `state` for lock-free readers.
     private let changes = Atomic<UInt64>(0)
@@ -84,8 +84,6 @@ package final class DNSView: RegistryObserver, Sendable {
         synthesizedNames = SynthesizedNames(seed: seed, answers: memory)
         let sites: PeerSites? = isReplica ? nil : configuration.sites
         self.sites = sites
-        let provided: [ScopeChanges] = configuration.providedDomains.map(\.changes) + (sites.map { [$0.changes] } ?? [])
-        providedResponses = provided.isEmpty ? nil : ProvidedResponses(provided, seed: seed, answers: memory)
         unavailableNames = UnavailableNames(seed: seed, answers: memory)
         let domains = configuration.domains
         let others =
@@ -108,13 +106,17 @@ package final class DNSView: RegistryObserver, Sendable {
             ViewState(
                 names: entryNames, zones: zones,
                 tree: ViewTree(
-                    entryNames: entryNames, table: table, epochs: epochs, defaults: configuration.defaults,
-                    retainedNames: retainedNames),
+                    entryNames: entryNames, table: table, epochs: epochs, scopeChanges: scopeChanges,
+                    defaults: configuration.defaults, retainedNames: retainedNames),
                 unavailable: isReplica
                     ? nil : UnavailableNames.Index(unavailableNames, departedNames: max(1, retainedNames / 8)),
                 absent: AbsentInstances(maxBytes: responseBytes / 4), localities: configuration.localities,
-                sites: sites, clock: clock))
+                sites: sites, readsHealth: configuration.nameSchemes.contains(where: \.readsHealth), clock: clock))
+        for domain in configuration.providedDomains where !isReplica { domain.attach(to: self) }
     }
+
+    // SAFETY: every engine retains the view.
+    deinit { unsafe scopeChanges.free() }
 
     private static func names(of domains: Domains, _ table: NameTable) -> FixedNames {
         var builder = FixedNames.Builder(table: table, expected: domains.all.count)
@@ -180,40 +182,21 @@ package final class DNSView: RegistryObserver, Sendable {
         }) {}
     }
 
-    private func noteChange(_ state: inout ViewState) {
+    /// Counts a change that is visible in the DNS.
+    ///
+    /// - Parameter scopes: The scopes that it affects, apart from those that the tree has invalidated.
+    private func noteChange(_ state: inout ViewState, in scopes: [ChangeScope] = []) {
         state.changes &+= 1
+        scopeChanges.invalidate(.anyChange, by: state.changes)
+        for scope in scopes { scopeChanges.invalidate(scope, by: state.changes) }
         dynamicRecordsExist.store(!state.tree.dynamic.isEmpty, ordering: .releasing)
         dynamicWildcardsExist.store(state.tree.dynamic.wildcardCount > 0, ordering: .releasing)
         conflictBytes.store(state.tree.conflictBytes, ordering: .relaxed)
         changes.store(state.changes, ordering: .releasing)
     }
 
-    /// Invalidates the responses that depend on several names, after a change outside the registry.
-    func noteExternalChange() { state.withLock { noteChange(&$0) } }
-
-    /// Builds the served form of a parsed zone. Takes time linear in its size, without blocking readers or writers.
-    ///
-    /// - Parameter signatures: See `ServedZone.signatures`.
-    package func prepare(_ zone: Zone, signatures: (any Sendable)? = nil) -> ServedZone {
-        let soa = zone.soa
-        let authority = ServedZone.Authority(
-            apex: zone.origin.wire, mname: soa.mname, rname: soa.rname, serial: soa.serial,
-            timers: (soa.refresh, soa.retry, soa.expire, soa.minimum), ttl: soa.ttl,
-            negativeTTL: min(soa.ttl, soa.minimum), isDomain: domains.isDomain(zone.origin.wire),
-            scheme: configuration.nameScheme(of: zone.origin.wire))
-        let server = authority.defaultNameServer(
-            if: !zone.rrsets.contains { $0.type == .ns && $0.owner == zone.origin })
-        return ServedZone(authority, zone.rrsets, others: permanentNames + server, signatures: signatures, table: table)
-    }
-
-    /// Builds a placeholder for a zone whose file cannot be read. Registered names resolve, and all others get
-    /// SERVFAIL.
-    package func prepareUnknown(_ apex: OwnerName) -> ServedZone {
-        let authority = ServedZone.Authority(
-            apex: apex.wire, mname: apex.wire, rname: apex.wire, serial: 0, timers: (0, 0, 0, 0), ttl: 0,
-            negativeTTL: 0, isDomain: domains.isDomain(apex.wire), isKnown: false)
-        return ServedZone(authority, others: permanentNames, table: table)
-    }
+    /// Invalidates the responses that depend on `scopes`, after a change outside the registry.
+    func invalidate(_ scopes: [ChangeScope]) { state.withLock { noteChange(&$0, in: scopes) } }
 
     /// Replaces the zones from files without affecting registrations. If several have the same apex, the first is
     /// served.
@@ -260,7 +243,7 @@ package final class DNSView: RegistryObserver, Sendable {
                 parts.own = configuration.builtInZones(
                     domains, others: permanentNames, settings: parts.authority, table)
             }
-            serve(&parts, rebuilding: rebuilding)
+            serve(&parts, rebuilding: rebuilding, scope: rebuilding ? .configuration : .serials)
         }
         releaseZones()
     }
@@ -268,7 +251,7 @@ package final class DNSView: RegistryObserver, Sendable {
     /// Builds a zone table from `parts`, publishes it and retires the previous one.
     ///
     /// - Parameter isNew: Whether to also invalidate the responses of unchanged zones.
-    private func serve(_ parts: inout Parts, rebuilding isNew: Bool = false) {
+    private func serve(_ parts: inout Parts, rebuilding isNew: Bool, scope: ChangeScope = .configuration) {
         let configuration: ViewConfiguration = configuration
         var apexes: Set<[UInt8]> = []
         var served = parts.files.filter { apexes.insert($0.authority.apex).inserted }
@@ -281,9 +264,10 @@ package final class DNSView: RegistryObserver, Sendable {
             let previous = state.zones
             state.zones = next
             state.tree.defaults = configuration.defaults
+            if state.localities !== configuration.localities { state.tree.largeSets.removeAll() }
             state.localities = configuration.localities
             unsafe zonesAddress.store(next.reader.block.address, ordering: .sequentiallyConsistent)
-            noteChange(&state)
+            noteChange(&state, in: [scope])
             return previous
         }
         parts.retired.append((previous, epochs.current))
@@ -382,9 +366,9 @@ package final class DNSView: RegistryObserver, Sendable {
         }
     }
 
-    /// The numbers of names in the tree, retired blocks and entries in `MemberCache`.
+    /// The numbers of names in the tree, retired blocks, and members in `MemberCache` and `LargeSets`.
     package var counts: (names: Int, retired: Int, known: Int) {
-        state.withLock { ($0.tree.nameCount, $0.tree.retired.count, $0.tree.memberCache.count) }
+        read { ($0.tree.nameCount, $0.tree.retired.count, $0.tree.memberCache.count + $0.tree.largeSets.memberCount) }
     }
 
     /// The numbers of services that have a routing policy and that are failing open.
@@ -401,7 +385,9 @@ package final class DNSView: RegistryObserver, Sendable {
     /// Sets whether the registry has been loaded. Until then, registry domains get SERVFAIL instead of a wrong
     /// NXDOMAIN.
     package func setHasContent(_ hasContent: Bool) {
-        state.withLock { $0.hasContent = hasContent }
+        state.withLock {
+            if exchange(&$0.hasContent, with: hasContent) != hasContent { noteChange(&$0, in: [.configuration]) }
+        }
         filled.store(hasContent, ordering: .releasing)
         updateComplete()
     }
@@ -490,8 +476,8 @@ package final class DNSView: RegistryObserver, Sendable {
         return state.withLock { $0.publish(answer, lookup, at: location, base, synthesizedNames) }
     }
 
-    /// Publishes a response of the provided domain. Its stamps are checked whenever it is read.
-    func publish(_ answer: AnswerBlock, as key: ProvidedResponses.Key) -> Bool {
-        state.withLock { providedResponses?.publish(answer, as: key, &$0) ?? false }
+    /// Caches NXDOMAIN for a name of a provided domain and all below it. Its stamp is checked whenever it is read.
+    func publish(denial: AnswerBlock, at name: [UInt8]) -> Bool {
+        state.withLock { synthesizedNames.publish(denial, at: name, of: .provided, &$0) }
     }
 }

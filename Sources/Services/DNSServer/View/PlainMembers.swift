@@ -281,19 +281,8 @@ extension ViewTree {
     /// Whether all members have different addresses.
     private static func areDistinct(_ members: [PlainMember]) -> Bool {
         guard members.count > 1 else { return true }
-        // Open addressing, at most half full. 0 marks an empty slot.
-        let bits = Int.bitWidth - members.count.leadingZeroBitCount + 1
-        var slots = [UInt32](repeating: 0, count: 1 << bits)
-        for member in members {
-            // Fibonacci hashing: the top bits of the product select the slot.
-            var slot = Int(truncatingIfNeeded: (member.address &* 0x9E37_79B1) >> UInt32(32 - bits))
-            while slots[slot] != 0 {
-                guard slots[slot] != member.address else { return false }
-                slot = (slot + 1) & (slots.count - 1)
-            }
-            slots[slot] = member.address
-        }
-        return true
+        var known = AddressPositions(capacity: members.count)
+        return members.allSatisfy { known.add($0.address, at: 0) == nil }
     }
 }
 

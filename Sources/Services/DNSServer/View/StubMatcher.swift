@@ -19,6 +19,9 @@ package final class StubMatcher: RegistryObserver, Sendable {
         var forwarding: ForwardingRules
     }
 
+    /// The scope that changes with the keys.
+    static let scope: ChangeScope = ChangeScope(label: base[0])
+
     private let layout: KeyLayout
     private let domains: Domains
     /// Notified after the stub zones have changed.

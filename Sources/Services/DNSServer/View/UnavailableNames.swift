@@ -146,7 +146,7 @@ package final class UnavailableNames: Sendable {
 
         private mutating func dropResponses(at changed: [[UInt8]], _ tree: inout ViewTree, _ zones: ZoneTable) -> Bool {
             for name in changed {
-                tree.table.find(name)?.dropAnswers(&tree.retired, tree.epochs)
+                tree.invalidate(name: name)
                 let zone: ServedZone? = zones.zone(containing: name, tree.table)
                 zone?.find(name, tree.table)?.node.dropAnswers(&tree.retired, tree.epochs)
             }

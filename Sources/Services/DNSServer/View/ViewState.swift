@@ -10,7 +10,7 @@ package struct ViewState {
     let names: EntryNames
     /// The instances of all tenants by address.
     var reverse = AddressIndex()
-    /// The number of changes visible in the DNS. Responses that depend on several names are stamped with it.
+    /// The number of changes visible in the DNS. Responses with `Dependencies` are stamped with it.
     var changes: UInt64 = 0
     /// The largest number of names visited by one tree read.
     var maxReadSteps = 0
@@ -28,16 +28,18 @@ package struct ViewState {
     private(set) var unavailable: UnavailableNames.Index?
     /// The services whose fail-open threshold must be evaluated at the end of the current batch.
     var unsettled: Set<ServiceKey> = []
-    private var synthesizedUse = SynthesizedNames.Usage()
-    var providedUse = ProvidedResponses.Usage()
+    var synthesizedUse = SynthesizedNames.Usage()
+    /// See `NameScheme.readsHealth`.
+    private let readsHealth: Bool
     /// Large batches of removals that are applied in parts. Each belongs to a writer that is waiting for it.
     private var postponed: [ArraySlice<Change>] = []
     private let clock: RegistryClock
 
     init(
         names: EntryNames, zones: ZoneTable, tree: ViewTree, unavailable: UnavailableNames.Index?,
-        absent: AbsentInstances, localities: LocalityMap, sites: PeerSites?, clock: RegistryClock
+        absent: AbsentInstances, localities: LocalityMap, sites: PeerSites?, readsHealth: Bool, clock: RegistryClock
     ) {
+        self.readsHealth = readsHealth
         self.sites = sites
         self.absent = absent
         self.localities = localities
@@ -230,8 +232,8 @@ package struct ViewState {
     }
 
     /// Replaces an entry whose records are unchanged. Its cached responses survive unless the lease changed.
-    /// Synthesized responses, such as Consul's, may depend on other fields and are invalidated unless only the health
-    /// has changed.
+    /// Synthesized responses, such as Consul's, may depend on other fields, and are invalidated unless only a state of
+    /// health has changed that none of them reads.
     private mutating func replaceEqual(_ named: NamedChange) -> Bool {
         guard let previous = named.change.previous, let current = named.change.current else { return false }
         let sameLease = previous.deadlineSlot == current.deadlineSlot
@@ -239,7 +241,10 @@ package struct ViewState {
         if let address = named.addressAfter {
             reverse.change(address) { if $0.remove(previous) { $0.insert(current) } }
         }
-        return named.isServed && (!sameLease || named.change.contentChanged && !named.change.changesOnlyHealth)
+        guard named.isServed, sameLease else { return named.isServed }
+        guard named.change.contentChanged, readsHealth || !named.change.changesOnlyHealth else { return false }
+        for name in named.after { tree.invalidateDependents(of: name) }
+        return true
     }
 
     // MARK: Reading
@@ -253,12 +258,11 @@ package struct ViewState {
         _ synthesizedNames: SynthesizedNames
     ) -> Bool {
         guard zones === base.zones, tree.table.find(lookup.queryName) == lookup.node else { return false }
-        if lookup.dependsOnOthers || location.isSynthesized, changes != base.changes { return false }
+        let response: AnswerBlock = LocalAnswer(answer)?.response ?? answer
+        guard response.isCurrent(changes: changes, tree.scopeChanges, now: .min) else { return false }
         if lookup.readsUnavailableNames, unavailable?.lastChange ?? 0 > base.changes { return false }
-        if location.isSynthesized {
-            return lookup.node == nil && tree.makeRoom(for: answer, zones)
-                && synthesizedNames.publish(
-                    answer, at: lookup.queryName, &synthesizedUse, changes, &tree.retired, tree.epochs)
+        if let kind = location.synthesized {
+            return lookup.node == nil && synthesizedNames.publish(answer, at: lookup.queryName, of: kind, &self)
         }
         let node = location.isWildcard || location.namedZone != nil ? location.node : lookup.node
         guard let name = node ?? location.file?.node else { return false }

@@ -118,7 +118,7 @@ extension ViewTree {
     }
 
     /// Whether a name is `SERVICE` below any tags or directories. Keys in directories reserve no name.
-    private func hasInstances(directlyBelow top: Index) -> Bool {
+    func hasInstances(directlyBelow top: Index) -> Bool {
         var child: Index = firstChild(of: top)
         while child != Self.none, self[child].leaf.isEmpty { child = self[child].next }
         return child != Self.none

@@ -29,8 +29,6 @@ extension ViewTree {
         var isLarge = false
         /// Whether changes outside the name's subtree can change the result.
         var dependsOnOthers = false
-        /// The name after the last one of a sample.
-        var next: NameNode?
     }
 
     /// Returns a node's index, or nil if it has been removed.
@@ -63,18 +61,6 @@ extension ViewTree {
         let found = scope(of: node, filter: filter) ?? table.find(node.name).flatMap { scope(of: $0, filter: filter) }
         guard let found else { return nil }
         return members(in: found)
-    }
-
-    /// Like `members(below:)`, but continues an earlier sample at its `Part.next`, regardless of other readers.
-    mutating func members(below node: NameNode, startingAt start: NameNode, filter: MemberFilter) -> Part<Found>? {
-        continueSamples(below: node, at: start)
-        return members(below: node, filter: filter)
-    }
-
-    /// Lets the next sample of a name begin at `start`, unless that has been removed.
-    mutating func continueSamples(below node: NameNode, at start: NameNode) {
-        guard let top = scope(of: node)?.top, let index = index(of: start), isAt(index, orBelow: top) else { return }
-        setCursor(of: top, to: index)
     }
 
     /// The registrations below a name that its scope hides, or a sample of them. Nil if it hides nothing.
@@ -112,16 +98,15 @@ extension ViewTree {
         part.isWhole = at == start
         // `total` includes the entries of the names below.
         if scope.isOwnOnly, part.isWhole { part.isLarge = part.elements.count > Self.maxUnsampledMembers }
-        if !part.isWhole { part.next = self[at].published }
         if part.isLarge || !part.isWhole { setCursor(of: top, to: part.isWhole ? next : at) }
         return part
     }
 
-    private func skipsChildren(of index: Index, in scope: Scope) -> Bool {
+    func skipsChildren(of index: Index, in scope: Scope) -> Bool {
         hidesAll(below: index, scope.hidden) || (scope.isOwnOnly && !mayHaveOwn(of: scope.top, below: index))
     }
 
-    private mutating func append(_ index: Index, in scope: Scope, to found: inout [Found]) {
+    mutating func append(_ index: Index, in scope: Scope, to found: inout [Found]) {
         steps += 1
         guard let name = self[index].published else { return }
         for entry in self[index].leaf.entries where !hides(entry, at: index, in: scope) {

@@ -5,7 +5,7 @@ package import RegistryStore
 /// etcd keys in a name's subtree, unless they are confined (`ViewTree+ConfinedKeys`).
 extension ViewTree {
     /// The entries that a name returns.
-    package struct Scope: Sendable {
+    package struct Scope: Equatable, Sendable {
         /// The root of their subtree. It differs from the name's own node if a tag has the exact spelling of a name
         /// that is derived from a service's: the tag `redis` and the service `REDIS`.
         package let top: Index
@@ -142,19 +142,15 @@ extension ViewTree {
         hidden != .nothing && memberCount(in: Scope(top: index, hidden: hidden)) <= self[index].leaf.count
     }
 
-    /// Invalidates the responses for names that have become reserved or free. Returns whether any is affected.
+    /// Invalidates the responses for names that have become reserved or free. Returns whether there are any such names.
     mutating func reservationsDidChange(_ names: [[UInt8]]) -> Bool {
         changeLog?.names.formUnion(names)
-        // A wildcard does not cover a reserved name, and confined keys do not join one.
-        var isVisible = !names.isEmpty && (dynamic.wildcardCount > 0 || !confined.counts.isEmpty)
         for name in names {
-            guard let node = self.names.node(of: name), node.isDerived || counts(below: node.number).qualified > 0
-            else {
-                continue
+            invalidate(ChangeScope(name: name))
+            if let node = self.names.node(of: name), node.isDerived || counts(below: node.number).qualified > 0 {
+                dropAnswers(from: node.number)
             }
-            dropAnswers(from: node.number)
-            isVisible = true
         }
-        return isVisible
+        return !names.isEmpty
     }
 }

@@ -101,6 +101,7 @@ package struct ViewTree {
     var steps = 0
     /// The cached member lists of large services.
     var memberCache = MemberCache()
+    var largeSets: LargeSets
     /// The claims on the fallback names, and on the derived names that more than one node has wanted.
     var claims: [[UInt8]: Claim] = [:]
     private(set) var fallbackCount: Int = 0
@@ -124,10 +125,16 @@ package struct ViewTree {
     /// Lock-free access to the names.
     let names: RegisteredNames
     let epochs: Epochs
+    let scopeChanges: ScopeChanges
     /// The record defaults of the configuration that the current zones were built with.
     var defaults: RecordDefaults
 
-    init(entryNames: EntryNames, table: NameTable, epochs: Epochs, defaults: RecordDefaults, retainedNames: Int) {
+    init(
+        entryNames: EntryNames, table: NameTable, epochs: Epochs, scopeChanges: ScopeChanges, defaults: RecordDefaults,
+        retainedNames: Int
+    ) {
+        self.scopeChanges = scopeChanges
+        largeSets = LargeSets(maxBytes: table.answers.limit / 2)
         let domains = entryNames.domains
         self.entryNames = entryNames
         self.defaults = defaults
@@ -275,6 +282,7 @@ package struct ViewTree {
             nodes[Int(index)].leaf.isEmpty, let published = nodes[Int(index)].published
         {
             moveCursors(from: index)
+            largeSets.removeSets(of: index)
             let name = published.name
             if !published.isHost { releaseNames(of: index) }
             if !claims.isEmpty { assignToBestClaimant(name, hasExactNode: false) }
@@ -298,11 +306,14 @@ package struct ViewTree {
         return index
     }
 
-    /// Advances the sample cursors that point to a node that is being removed.
+    /// Advances the cursors of samples and scans that point to a node that is being removed.
     private mutating func moveCursors(from index: Index) {
         var above = parent(of: index)
         while above != Self.none {
             if cursor(of: above) == index { setCursor(of: above, to: successor(of: index, below: above) ?? Self.none) }
+            if largeSets.hasSets(of: above) {
+                largeSets.moveCursors(of: above, from: index, to: successor(of: index, below: above) ?? Self.none)
+            }
             above = parent(of: above)
         }
     }
@@ -348,7 +359,14 @@ package struct ViewTree {
         guard let index = exactNode(of: name), nodes[Int(index)].leaf.remove(previous) else { return }
         nodes[Int(index)].leaf.insert(current)
         lastLeaf = index
-        guard !retainsResponses else { return }
+        guard !retainsResponses else {
+            var above: Index = index
+            while above != Self.none {
+                largeSets.recordChange(index, for: above)
+                above = parent(of: above)
+            }
+            return
+        }
         changeLog?.removed.append(previous)
         if !hasKeyNames { hasKeyNames = current.isNamedByKey }
         let (before, after) = (entryNames.counts(of: previous, at: name), entryNames.counts(of: current, at: name))
@@ -374,13 +392,14 @@ package struct ViewTree {
             nodes[Int(index)].changed = upcomingChange
             if changeLog != nil { logChange(at: index) }
             let answer = index == start ? renewed : nil
-            nodes[Int(index)].published?.dropAnswers(&retired, epochs, renewed: answer)
-            for name in NameFamily(nodes[Int(index)].published).derived { name.dropAnswers(&retired, epochs) }
+            if let name = nodes[Int(index)].published { invalidate(name, renewed: answer) }
+            for name in NameFamily(nodes[Int(index)].published).derived { invalidate(name) }
             memberCache.recordChange(start, for: index, hasMoved: change != nil)
+            largeSets.recordChange(start, for: index)
             let branch = nodes[Int(index)].branch
             if branch != Self.none {
                 if index != start { change?(&branches[Int(branch)]) }
-                branches[Int(branch)].fallbackNode?.dropAnswers(&retired, epochs)
+                if let name = branches[Int(branch)].fallbackNode { invalidate(name) }
             }
             index = parent(of: index)
         }
@@ -418,57 +437,5 @@ package struct ViewTree {
             at = parent(of: at)
         }
         return nil
-    }
-}
-
-extension ViewTree {
-
-    /// Returns the first violated invariant of a node and its links, if any.
-    func violation(at index: Index) -> String? {
-        let node = nodes[Int(index)]
-        guard let published = node.published else { return "slot \(index) is free but in use" }
-        guard published.number == index, table.find(published.name) == published else {
-            return "the table has a different node for slot \(index)"
-        }
-        if cursor(of: index) != Self.none && !isAt(cursor(of: index), orBelow: index) {
-            return "the sample cursor of slot \(index) is outside its subtree"
-        }
-        for derived in derivedNodes(index) {
-            guard derived.number != index || table.find(derived.name) != derived else { continue }
-            if claims[derived.name]?.derivedNode == derived || !claimants(of: derived.name).contains(index) {
-                return "a derived name of slot \(index) points to another node"
-            }
-        }
-        let parent = parent(of: index)
-        guard parent != Self.none else { return nil }
-        if published.isShort, !hasName(published.suffix, above: index) {
-            return "the name suffix of slot \(index) is not an ancestor"
-        }
-        if members(of: index) == 0 { return "slot \(index) is empty" }
-        let before = node.previous == Self.none ? firstChild(of: parent) : nodes[Int(node.previous)].next
-        let isLinked = before == index && (node.next == Self.none || nodes[Int(node.next)].previous == index)
-        return isLinked ? nil : "slot \(index) is not linked to its siblings"
-    }
-
-    /// Whether a node and its ancestors satisfy the invariants. Debug builds check this after every change.
-    private func satisfiesInvariants(from start: Index) -> Bool {
-        var index = start
-        while index != Self.none {
-            if violation(at: index) != nil { return false }
-            index = parent(of: index)
-        }
-        return true
-    }
-
-    private func hasName(_ name: NameNode, above index: Index) -> Bool {
-        var at = parent(of: index)
-        while at != Self.none, nodes[Int(at)].published != name { at = parent(of: at) }
-        return at != Self.none && !name.isShort
-    }
-
-    package func isAt(_ index: Index, orBelow top: Index) -> Bool {
-        var at = index
-        while at != Self.none && at != top { at = parent(of: at) }
-        return at == top
     }
 }
