@@ -92,6 +92,25 @@ struct ListTests {
         #expect(pages[0] == pages[1])
     }
 
+    @Test("The index gives the same pages and filter choices for more services than fit on one page")
+    func indexedPages() async throws {
+        var pages: [[Substring]] = []
+        for maxIndexBytes in [Int.max, 0] {
+            let fixture = try DashboardFixture(maxIndexBytes: maxIndexBytes)
+            for number in 0..<230 {
+                try await fixture.register(
+                    "\(number % 2 == 0 ? "s" : "S")\(number * 7 % 230)", "10.0.0.1:\(number + 1)",
+                    #","tags":["t\#(number)"]"# + (number % 9 == 0 ? Self.starting : ""))
+            }
+            pages.append([])
+            for query in ["", "?page=2", "?page=3", "?sort=name&page=2", "?sort=health&order=desc"] {
+                let text: String = await fixture.load("/ui/" + query).text
+                pages[pages.count - 1].append(try #require(text.firstMatch(of: /(?s)class="tiles".*?<\/table>/)).output)
+            }
+        }
+        #expect(pages[0] == pages[1] && Set(pages[0]).count == 5)
+    }
+
     @Test("An empty registry shows how to register a service")
     func emptyState() async throws {
         let text = try await DashboardFixture().load("/ui/").text

@@ -24,7 +24,8 @@ struct APIFixture {
         operations: StatusProviders = StatusProviders(),
         writer: ((Registry) -> any RegistryWriter)? = nil,
         cluster: any ClusterControl = NoCluster(), names: DNSNames? = nil,
-        authenticator: any Authenticator = OpenAuthenticator(), rules: RequestRules = RequestRules()
+        authenticator: any Authenticator = OpenAuthenticator(), rules: RequestRules = RequestRules(),
+        maxIndexBytes: Int = 1 << 20
     ) throws {
         let domain = try OwnerName("skydns.local")
         registry = Registry(
@@ -37,7 +38,7 @@ struct APIFixture {
         InstancesAPI(
             registry: registry, writer: writer, leases: leases,
             feed: EventFeed(registry: registry, counters: counters, settings: feed, names: names), names: names,
-            health: health
+            health: health, maxIndexBytes: maxIndexBytes
         ).addRoutes(to: &routes)
         HealthAPI(registry: registry, writer: writer, health: health).addRoutes(to: &routes)
         PoliciesAPI(registry: registry, writer: writer, maxPolicies: 3).addRoutes(to: &routes)

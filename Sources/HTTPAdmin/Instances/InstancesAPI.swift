@@ -16,6 +16,7 @@ package struct InstancesAPI: Sendable {
     private let names: DNSNames?
     private let health: HealthService?
     private let cache: ResponseCache
+    let indexMemory: IndexMemory
 
     /// - Parameters:
     ///   - writer: The target of writes: the registry, or the external store that it mirrors.
@@ -25,8 +26,9 @@ package struct InstancesAPI: Sendable {
     ///   - cache: The server's cache. Without it, the API has one of its own.
     package init(
         registry: Registry, writer: any RegistryWriter, leases: LeasePolicy, feed: EventFeed, names: DNSNames? = nil,
-        health: HealthService? = nil, cache: ResponseCache? = nil
+        health: HealthService? = nil, cache: ResponseCache? = nil, maxIndexBytes: Int = 4 << 20
     ) {
+        indexMemory = IndexMemory(limit: maxIndexBytes, metricPrefix: "regdns_api_", of: "HTTP API")
         self.registry = registry
         self.writer = writer
         registrar = InstanceRegistrar(registry: registry, writer: writer)
@@ -46,7 +48,10 @@ package struct InstancesAPI: Sendable {
         }
         add(.post, "/api/v1/instances", "Register") { invocation throws(APIError) in try await register(invocation) }
         InstanceLists(registry: registry, writer: writer, names: names, cache: cache).addRoutes(to: &routes)
-        ServicesAPI(registry: registry, writer: writer, monitor: health?.downServices).addRoutes(to: &routes)
+        ServicesAPI(
+            registry: registry, writer: writer, monitor: health?.downServices,
+            unhealthyServices: LazyIndex(UnhealthyServices(), of: registry, in: indexMemory)
+        ).addRoutes(to: &routes)
         add(.get, "/api/v1/instances/{id}", "GetInstance") { invocation throws(APIError) in
             try await get(invocation)
         }

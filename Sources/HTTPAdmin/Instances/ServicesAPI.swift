@@ -10,6 +10,7 @@ struct ServicesAPI: Sendable {
     let registry: Registry
     let writer: any RegistryWriter
     let monitor: DownServiceMonitor?
+    let unhealthyServices: LazyIndex<UnhealthyServices>
 
     func addRoutes(to routes: inout RouteTable<Operation>) {
         let deletion = Operation("DeleteService", access: .tenant) { invocation async throws(APIError) in
@@ -86,7 +87,7 @@ struct ServicesAPI: Sendable {
         let endpoint: String
     }
 
-    /// Lists the services whose number of healthy instances is 0 in the metrics. O(instances).
+    /// Lists the services whose number of healthy instances is 0 in the metrics.
     private func listDown(in namespace: Namespace) async throws(APIError) -> HTTPResponse {
         try writer.checkContent(failing: "Failed to list services")
         var rows: [Row] = registry.downServices(in: namespace).map {
@@ -94,7 +95,7 @@ struct ServicesAPI: Sendable {
                 service: $0.service, cause: $0.cause.rawValue, reason: $0.reason, since: $0.since,
                 instanceID: $0.instanceID, endpoint: $0.endpoint)
         }
-        for (index, service) in registry.serviceNames(namespace: namespace).enumerated() {
+        for (index, service) in try await possiblyUnhealthy(in: namespace).enumerated() {
             if InstanceLists.shouldYield(index) { await Task.yield() }
             if let row = unhealthy(service, in: namespace) { rows.append(row) }
         }
@@ -117,6 +118,19 @@ struct ServicesAPI: Sendable {
         json.endArray()
         json.endObject()
         return try meter.finish(.json(.ok, json))
+    }
+
+    /// Returns the services that are unhealthy in the store, and those with check results that only this node has.
+    private func possiblyUnhealthy(in namespace: Namespace) async throws(APIError) -> [String] {
+        guard var names = try await unhealthyServices.read(namespace, \.names) else {
+            return registry.serviceNames(namespace: namespace)
+        }
+        for id in (registry.localHealth.results.byInstance[namespace] ?? [:]).keys {
+            if let service = registry.entry(namespace: namespace, id: id)?.indexedService {
+                names.insert(Array(service.utf8))
+            }
+        }
+        return names.map { String(decoding: $0, as: UTF8.self) }
     }
 
     /// Describes a service by the instance that became unhealthy last. Returns nil if any is healthy.

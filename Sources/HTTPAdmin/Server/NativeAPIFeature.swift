@@ -4,6 +4,7 @@ import DNSServer
 package import FeatureAPI
 import HTTPServer
 import RegistryStore
+import ServerRuntime
 package import Settings
 
 /// Serves the native HTTP API, and the status and metrics of the server.
@@ -25,11 +26,12 @@ package struct NativeAPIFeature: Feature {
             providers: server.http.status, clock: server.clock)
         server.http.hangReport = operations.hangReport
         var routes: RouteTable<Operation> = server.http.routes
-        InstancesAPI(
+        let instances = InstancesAPI(
             registry: registry, writer: writer, leases: server.leases,
             feed: EventFeed(registry: registry, counters: counters, names: names), names: names, health: health,
-            cache: server.responses
-        ).addRoutes(to: &routes)
+            cache: server.responses, maxIndexBytes: server.context.memory.bytes(for: .consulResponses) / 4)
+        instances.addRoutes(to: &routes)
+        server.add(instances.indexMemory)
         let caches = CacheLifetimes(defaultTTL: server.plan.dns.ttl, clock: server.clock)
         registry.addRecorder(caches)
         server.add(caches)

@@ -35,8 +35,8 @@ struct ServicesPage {
             html.add(.section, .init(.ariaLabel, "Services")) { html in
                 html.add(.div, .class("title")) { html in
                     html.add(.h1, text: "Services")
-                    let matchCount = filter.isEmpty ? "" : "\(grouped(list.matching.count)) of "
-                    html.add(.span, .class("hint"), text: matchCount + counted(list.services, "service"))
+                    let matchCount = filter.isEmpty ? "" : "\(grouped(list.matchCount)) of "
+                    html.add(.span, .class("hint"), text: matchCount + counted(list.totals.services, "service"))
                     if pageRequest.mayWrite {
                         let link = Link(.register, ["ns": pageRequest.selectedNamespace])
                         html.add(.a, .class("button"), .href(link), text: "Register an instance")
@@ -47,7 +47,7 @@ struct ServicesPage {
                     choices: list.choices,
                     namespaces: pageRequest.visibility == .all ? namespaces : nil
                 ).write(into: &html)
-                if list.services == 0 { gettingStarted(&html) } else { table(&html) }
+                if list.totals.services == 0 { gettingStarted(&html) } else { table(&html) }
             }
             html.add(.aside, .init(.ariaLabel, "Recent changes")) { html in
                 html.add(.h2) { $0.add(.a, .href(Link(.changes)), text: "Recent changes") }
@@ -75,11 +75,11 @@ struct ServicesPage {
     }
 
     private func table(_ html: inout HTMLWriter) {
-        guard !list.matching.isEmpty else {
+        guard list.matchCount > 0 else {
             html.noMatches("No service matches the filters.", clearing: address.adding(order.query))
             return
         }
-        let part = ListPage(list.matching.count, page: pageRequest.page)
+        let part = ListPage(list.matchCount, page: pageRequest.page)
         let filtered = address.adding(filter.query)
         var columns = [Self.name, Self.health, Self.instances, Self.tags, Self.source]
         if pageRequest.visibility == .all { columns.append(Self.namespace) }
@@ -110,22 +110,24 @@ struct ServicesPage {
     private func tiles(_ html: inout HTMLWriter) {
         html.add(.div, .class("tiles")) { html in
             let notes = [
-                (list.unhealthy, "unhealthy"), (list.drained, "drained"),
-                (list.inMaintenance - list.drained, "in maintenance"),
+                (list.totals.unhealthy, "unhealthy"), (list.totals.drained, "drained"),
+                (list.totals.inMaintenance - list.totals.drained, "in maintenance"),
             ]
             .filter { $0.0 > 0 }.map { "\(grouped($0.0)) \($0.1)" }
             let unhealthyLink = address.adding([("status", ListFilter.notUp)]).link
-            let isEmpty = list.services == 0
+            let isEmpty = list.totals.services == 0
             html.tile(
-                "Services", grouped(list.services),
-                note: isEmpty ? "none yet" : list.down == 0 ? "all available" : "\(grouped(list.down)) down",
-                isBad: list.down > 0, to: list.down == 0 ? nil : unhealthyLink)
+                "Services", grouped(list.totals.services),
+                note: isEmpty
+                    ? "none yet" : list.totals.down == 0 ? "all available" : "\(grouped(list.totals.down)) down",
+                isBad: list.totals.down > 0, to: list.totals.down == 0 ? nil : unhealthyLink)
             html.tile(
-                "Instances", grouped(list.instances),
+                "Instances", grouped(list.totals.instances),
                 note: isEmpty
                     ? "none yet"
-                    : list.instances == 0 ? "none" : notes.isEmpty ? "all healthy" : notes.joined(separator: ", "),
-                isBad: list.unhealthy > 0,
+                    : list.totals.instances == 0
+                        ? "none" : notes.isEmpty ? "all healthy" : notes.joined(separator: ", "),
+                isBad: list.totals.unhealthy > 0,
                 to: isEmpty
                     ? nil : Link(.instances, address.query + [("status", notes.isEmpty ? nil : ListFilter.notUp)]))
             if pageRequest.canSeeServerData {

@@ -27,10 +27,10 @@ struct ListOrder: Sendable {
         self.defaultField = defaultField
     }
 
+    var isDefault: Bool { field == defaultField && !isDescending }
+
     /// The query parameters that select this order.
-    var query: [(name: String, value: String?)] {
-        field == defaultField && !isDescending ? [] : Self.query(field, isDescending: isDescending)
-    }
+    var query: [(name: String, value: String?)] { isDefault ? [] : Self.query(field, isDescending: isDescending) }
 
     /// The query parameters for a click on a column heading: ascending first, then descending.
     func query(toggling other: Field) -> [(name: String, value: String?)] {

@@ -3,19 +3,13 @@ import DNSServer
 import HTTPServer
 import RegistryStore
 
-/// The services that a user may see, with totals and filter choices. O(services), or O(instances) with a filter.
+/// The services that a user may see, with totals and filter choices. The first pages of the default order cost the same
+/// for any number of services. Another order takes O(services), and a filter O(instances).
 struct ServiceList: Sendable {
-    /// The services with an instance that matches the filter. The totals below ignore the filter.
-    private(set) var matching: [ServiceSummary] = []
-    private(set) var services = 0
-    private(set) var instances = 0
-    /// Instances that are not `UP` for a reason other than maintenance.
-    private(set) var unhealthy = 0
-    private(set) var inMaintenance = 0
-    /// Those of `inMaintenance` that are drained. The others are in Consul's maintenance mode.
-    private(set) var drained: Int = 0
-    /// Services with no healthy instance.
-    private(set) var down = 0
+    /// The services with an instance that matches the filter. Those from an index are in the default order.
+    private var matching: [(services: [ServiceSummary], isRanked: Bool)] = []
+    /// They ignore the filter.
+    private(set) var totals = ServiceTotals()
     private(set) var choices = FilterChoices()
 
     /// - Parameter namespaces: Namespaces of kind `registrations`.
@@ -24,29 +18,32 @@ struct ServiceList: Sendable {
         _ withheld: WithheldInstances
     ) async throws(APIError) {
         for namespace in namespaces {
+            var losses: [ServiceSummary] = []
             for loss in registry.downServices(in: namespace) {
                 let summary = ServiceSummary(loss)
-                count(summary)
+                totals.add(ServiceTotals(summary.health))
                 choices.add(summary.labels)
-                if filter.matches(loss) { matching.append(summary) }
+                if filter.matches(loss) { losses.append(summary) }
             }
-            guard filter.isEmpty, withheld.isEmpty, let summaries = try await index.read(namespace, { $0.summaries })
+            matching.append((losses, false))
+            guard filter.isEmpty, withheld.isEmpty,
+                let (ranked, sums, labels) = try await index.read(namespace, { ($0.ranked, $0.totals, $0.labels) })
             else {
                 await scan(withheld.viewed(registry.instances(namespace: namespace)), filter)
                 continue
             }
-            matching += summaries
-            var previous: ServiceSummary.Labels?
-            for summary in summaries {
-                count(summary)
-                if summary.labels != previous { choices.add(summary.labels) }
-                previous = summary.labels
-            }
+            matching.append((ranked, true))
+            totals.add(sums)
+            choices.add(labels)
         }
     }
 
+    var matchCount: Int { matching.reduce(0) { $0 + $1.services.count } }
+
     private mutating func scan(_ entries: [Entry], _ filter: ListFilter) async {
         var (start, matchesFilter): (Int, Bool) = (0, false)
+        var found: [ServiceSummary] = []
+        defer { matching.append((found, false)) }
         for (index, entry) in entries.enumerated() {
             // Lets other requests run while a long list is read.
             if index % 1_024 == 1_023 { await Task.yield() }
@@ -57,19 +54,10 @@ struct ServiceList: Sendable {
                 continue
             }
             let summary = ServiceSummary(entry.namespace, identity.service, entries[start...index])
-            count(summary)
-            if matchesFilter { matching.append(summary) }
+            totals.add(ServiceTotals(summary.health))
+            if matchesFilter { found.append(summary) }
             (start, matchesFilter) = (index + 1, false)
         }
-    }
-
-    private mutating func count(_ service: ServiceSummary) {
-        services += 1
-        instances += service.health.total
-        unhealthy += service.health.unhealthy
-        inMaintenance += service.health.inMaintenance
-        drained += service.health.drained
-        if service.health.level == .down { down += 1 }
     }
 
     /// The matching services on one page.
@@ -83,6 +71,9 @@ struct ServiceList: Sendable {
             default: ListOrder.Key(text: service.name)
             }
         }
-        return order.page(part, of: matching, name: { $0.name }, key: key)
+        let candidates: [ServiceSummary] = matching.flatMap { services, isRanked in
+            services.prefix(isRanked && order.isDefault ? part.range.upperBound : .max)
+        }
+        return order.page(part, of: candidates, name: { $0.name }, key: key)
     }
 }
