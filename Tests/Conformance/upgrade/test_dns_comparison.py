@@ -3,53 +3,23 @@
 README.md describes what is compared, and the variables that select the histories.
 """
 
-import copy
 import functools
-import json
 import os
 import random
 import unittest
-from collections import Counter
-from unittest import mock
 
-import dns.flags
 import dns.message
-import dns.name
-import dns.rcode
 import dns.reversename
 import dnsraw
 from colliding_names import TYPES, ZONE, History, key_request, related_names
+from comparison import SEED, TIMEOUT_SECONDS, ComparisonTest, ServerPair, framed, record_text
 from dns.rdatatype import CNAME, PTR, SOA, SRV
-from servers import DOMAIN, ServerTest, wait_for
+from servers import DOMAIN, wait_for
 
-DEFAULT_SEED = random.randrange(1 << 30) if os.environ.get("REGDNS_FRESH_SEEDS") == "1" else 1
-SEED = int(os.environ.get("REGDNS_SEED", DEFAULT_SEED))
 HISTORIES = int(os.environ.get("HISTORIES", 12))
 STEPS, STEPS_PER_TRANSFER = 120, 40
-TIMEOUT_SECONDS = 30
 FLAGS = ("--etcd", "127.0.0.1:0", "--consul-domain", "consul", "--transfer", "127.0.0.1/32", "--node", "n1")
 VARIANTS = [(), ("--subtree-answers", "false"), ("--round-robin", "false"), ("--ptr-names", "service")]
-
-
-def record_text(rrset):
-    """The SOA serial depends on the time, and is the only field that is not compared."""
-    data = rrset[0].replace(serial=0) if rrset.rdtype == SOA else rrset[0]
-    return f"{rrset.name} {rrset.ttl} {rrset.rdtype.name} {data}"
-
-
-def describe(wire):
-    """Returns the header and the records of a response as lines."""
-    message = dns.message.from_wire(wire, one_rr_per_rrset=True)
-    sections = {"answer": message.answer, "authority": message.authority, "additional": message.additional}
-    records = [f"{title}: {record_text(rrset)}" for title, section in sections.items() for rrset in section]
-    return [f"{dns.rcode.to_text(message.rcode())} {dns.flags.to_text(message.flags)}", *records]
-
-
-def are_identical(previous, current, parsed):
-    """Compares all bytes but the serial of a final SOA record. This spares most responses the slow `describe`."""
-    if parsed["ns"] and parsed["ns"][-1][1] == SOA and not parsed["ar"]:
-        return previous[:-20] == current[:-20] and previous[-16:] == current[-16:]
-    return previous == current
 
 
 def transfer(server):
@@ -65,28 +35,6 @@ def transfer(server):
         return records
 
 
-def framed(message):
-    return len(message).to_bytes(2, "big") + message
-
-
-def resolve(server, queries):
-    """Pipelines queries over TCP, where no response is cut down to a sample. Returns the responses in order."""
-    with dnsraw.tcp_connect(dnsraw.hostport(server.dns), TIMEOUT_SECONDS) as connection:
-        messages = [dnsraw.query(name, kind, ident) for ident, (name, kind) in enumerate(queries)]
-        connection.sendall(b"".join(map(framed, messages)))
-        return sorted(dnsraw.tcp_read(connection) for _ in queries)
-
-
-def send(server, method, path, body):
-    """Returns the status of a write, and what its response says about DNS names."""
-    if path.startswith(("/v2/", "/v3/")):
-        server = copy.copy(server)
-        server.http = server.etcd
-    status, document = server.request(method, path, body)
-    fields = document if isinstance(document, dict) else {}
-    return [str(status), *(f"{name}: {value}" for name, value in fields.items() if name.startswith("dns_"))]
-
-
 def dns_names(names):
     """Converts tuples of labels to wire format, and skips those that are too long for DNS."""
     encoded = ([label.encode()[:63] for label in (*name, "")] for name in names)
@@ -94,13 +42,12 @@ def dns_names(names):
     return [wire for wire in wires if len(wire) <= 255]
 
 
-class Comparison:
+class Comparison(ServerPair):
     """One history on two servers."""
 
     def __init__(self, seed, previous, current):
-        self.seed, self.servers = seed, (previous, current)
+        super().__init__(previous, current, f"REGDNS_SEED={seed} HISTORIES=1", lists_all_writes=HISTORIES == 1)
         self.history, self.random = History(seed), random.Random(f"queries {seed}")
-        self.writes, self.counts = [], Counter()
         self.asked = {}  # Every query so far, and whether it has ever had an answer.
 
     def run(self):
@@ -115,12 +62,6 @@ class Comparison:
             self.write(request)
             self.compare_after_write()
         self.compare_zone()
-
-    def write(self, request):
-        self.writes.append(" ".join([*request[:2], json.dumps(request[2], ensure_ascii=False)]))
-        previous, current = (send(server, *request) for server in self.servers)
-        self.expect_equal("the response to the last write", previous, current)
-        self.counts["writes" if previous[0].startswith("2") else "rejected writes"] += 1
 
     def sample(self, items, count):
         return self.random.sample(items, min(count, len(items)))
@@ -157,47 +98,21 @@ class Comparison:
     def compare(self, queries):
         """Returns the targets of the answers."""
         targets = set()
-        for start in range(0, len(queries), 50):
-            batch = queries[start : start + 50]
-            for query, previous, current in zip(batch, *(resolve(s, batch) for s in self.servers), strict=True):
-                parsed = dnsraw.parse(previous)
-                if not are_identical(previous, current, parsed):
-                    what = f"the response to {dns.name.from_wire(query[0], 0)[0]} {query[1]}"
-                    self.expect_equal(what, describe(previous), describe(current))
-                self.asked[query] = self.asked.get(query) or bool(parsed["an"])
-                self.counts["answers" if parsed["an"] else "negative responses"] += 1
-                targets |= {data[3] for _, kind, _, _, data in parsed["an"] if kind == SRV}
-                targets |= {data for _, kind, _, _, data in parsed["an"] if kind in (CNAME, PTR)}
+        for query, parsed in zip(queries, self.compare_responses(queries), strict=True):
+            self.asked[query] = self.asked.get(query) or bool(parsed["an"])
+            targets |= {data[3] for _, kind, _, _, data in parsed["an"] if kind == SRV}
+            targets |= {data for _, kind, _, _, data in parsed["an"] if kind in (CNAME, PTR)}
         return [dnsraw.wire_name(target) for target in sorted(targets)]
-
-    def expect_equal(self, what, previous, current):
-        previous, current = Counter(previous), Counter(current)
-        if previous != current:
-            lines = [f"{what} differs; repeat with REGDNS_SEED={self.seed} HISTORIES=1"]
-            lines += [f"  only previous: {line}" for line in sorted(previous - current)[:20]]
-            lines += [f"  only current:  {line}" for line in sorted(current - previous)[:20]]
-            lines += [f"flags: {' '.join(self.servers[0].flags)}"]
-            writes = [f"write {number}: {write}" for number, write in enumerate(self.writes, 1)]
-            raise AssertionError("\n".join(lines + (writes if HISTORIES == 1 else writes[-1:])))
 
 
 @unittest.skipUnless(os.environ.get("REGDNS_PREVIOUS"), "REGDNS_PREVIOUS does not name the binary of a release")
-class DNSComparisonTest(ServerTest):
+class DNSComparisonTest(ComparisonTest):
     def comparison(self, seed, *current_flags):
         flags = (*FLAGS, *VARIANTS[seed % len(VARIANTS)])
-        with mock.patch.dict(os.environ, REGDNS=os.environ["REGDNS_PREVIOUS"]):
-            previous = self.server(*flags)
-        return Comparison(seed, previous, self.server(*flags, *current_flags))
+        return Comparison(seed, self.server_from("REGDNS_PREVIOUS", *flags), self.server(*flags, *current_flags))
 
     def test_responses_and_transfers_are_equal(self):
-        counts = Counter()
-        for seed in range(SEED, SEED + HISTORIES):
-            comparison = self.comparison(seed)
-            with self.subTest(seed=seed):
-                comparison.run()
-            counts += comparison.counts
-            self.doCleanups()
-        print(f"\nmeasured: REGDNS_SEED={SEED}:", ", ".join(f"{count} {what}" for what, count in counts.items()))
+        counts = self.run_histories(range(SEED, SEED + HISTORIES), self.comparison)
         self.assertGreater(counts["writes"], 3 * counts["rejected writes"])
         self.assertGreater(counts["answers"], counts["negative responses"] / 10)
 
