@@ -39,7 +39,7 @@ METRIC_SECTIONS = {
     "hosts": "hosts blocklist",
     "kubernetes": "kubernetes",
     "forwarding": "forward",
-    "http": "http tls traces tokens passwords credentials namespace_rate dashboard",
+    "http": "http tls traces tokens passwords credentials namespace_rate dashboard api",
     "etcd": "etcd grpc",
     "eureka": "eureka",
     "consul": "consul",

@@ -15,15 +15,13 @@ extension Resolver {
         guard lookup.acceptsAddressList, lookup.outerChain.isEmpty else { return nil }
         // The groups have no order, which matters for the smaller sets if responses are not rotated.
         let minCount: Int = configuration.roundRobin ? AnswerEngine.inlineStepBudget : ViewTree.maxUnsampledMembers
-        let scope: ViewTree.Scope? = readTree(&lookup) { tree in
-            guard let scope = tree.scope(of: node, filter: filter), !scope.dependsOnOthers,
-                tree.memberCount(in: scope) > minCount, tree.largeSets.hasRoom(for: tree.members(of: scope.top)),
-                tree.hasInstances(directlyBelow: scope.top)
-            else { return nil }
-            return scope
+        let isLargeService: Bool = readTree(&lookup) { tree in
+            guard let scope = tree.scope(of: node, filter: filter), !scope.dependsOnOthers else { return false }
+            return tree.memberCount(in: scope) > minCount && tree.largeSets.hasRoom(for: tree.members(of: scope.top))
+                && tree.hasInstances(directlyBelow: scope.top)
         }
-        guard let scope, !domains.isDomain(node.name) else { return nil }
-        return withGroups(in: scope, test: MemberTest(), &lookup) { groups, lookup in
+        guard isLargeService, !domains.isDomain(node.name) else { return nil }
+        return withGroups(below: node, filter: filter, test: MemberTest(), &lookup) { groups, lookup in
             let all: [MemberGroups.Group] = groups.all
             guard groups.count > 1, !groups.hasDuplicates, !lookup.isPartial, all.allSatisfy(\.traits.isPlain),
                 lookup.type == .a || all.allSatisfy({ $0.traits.candidate.family != .ipv6 })

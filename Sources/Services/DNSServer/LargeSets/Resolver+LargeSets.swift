@@ -20,10 +20,8 @@ extension Resolver {
         _ lookup: inout Lookup
     ) -> [NameMember]? {
         let isLocal: Bool = policy.prefersLocal && lookup.locality.origin != nil
-        guard policy.failover || isLocal, let scope = readTree(&lookup, { $0.scope(of: node, filter: filter) }) else {
-            return nil
-        }
-        return withGroups(in: scope, test: test, &lookup) { groups, lookup in
+        guard policy.failover || isLocal else { return nil }
+        return withGroups(below: node, filter: filter, test: test, &lookup) { groups, lookup in
             let all: [MemberGroups.Group] = groups.all
             guard !all.isEmpty else { return nil }
             let (selected, selection, area) = bestGroups(of: all, in: groups, policy: policy, &lookup)
@@ -63,23 +61,30 @@ extension Resolver {
     /// Brings the groups of a set up to date and passes them to `body`. The first call scans the set, one tree read at
     /// a time. Returns nil if the step budget does not allow that, or if the set is changing too fast to follow.
     func withGroups<Result>(
-        in scope: ViewTree.Scope, test: MemberTest, _ lookup: inout Lookup,
+        below node: NameNode, filter: ViewTree.MemberFilter, test: MemberTest, _ lookup: inout Lookup,
         _ body: (MemberGroups, inout Lookup) -> Result?
     ) -> Result? {
-        let key = LargeSets.Key(
-            scope: scope, filter: test.id, localities: configuration.localities,
-            defaultPriority: configuration.priority)
+        /// Valid only while the lock is held, because another name can take the slot of a removed one.
+        func key(in tree: borrowing ViewTree) -> LargeSets.Key? {
+            tree.scope(of: node, filter: filter).map {
+                LargeSets.Key(
+                    scope: $0, filter: test.id, localities: configuration.localities,
+                    defaultPriority: configuration.priority)
+            }
+        }
         // An explanation must see every registration that the test omits.
         let isShared: Bool = lookup.notes == nil
-        let (known, owner) = view.read { state in
-            (isShared ? state.tree.largeSets.find(key) : nil, state.tree[scope.top].published?.scope ?? .anyChange)
+        let known: (set: LargeSets.Set, changes: Int)? = view.readTree { tree in
+            guard isShared, let key = key(in: tree) else { return nil }
+            return tree.largeSets.find(key)
         }
-        guard lookup.canAfford(steps: known?.changes ?? ViewTree.maxNamesPerRead, of: owner) else { return nil }
+        guard lookup.canAfford(steps: known?.changes ?? ViewTree.maxNamesPerRead, of: node.scope) else { return nil }
+        let depth: Int = TreeName.labelCount(node.name)
         var result: Result?
         /// Returns false if the set has been dropped.
         func use(_ set: LargeSets.Set) -> Bool {
             let isCurrent: Bool? = set.groups.withLock(mayWait: lookup.stepBudget == nil) { groups in
-                guard let isWhole = update(&groups, of: set, test: test, &lookup) else { return false }
+                guard let isWhole = update(&groups, of: set, depth: depth, test: test, &lookup) else { return false }
                 let count: Int = groups.count
                 view.readTree { tree in
                     guard isShared, isWhole else { return tree.largeSets.remove(set) }
@@ -92,16 +97,21 @@ extension Resolver {
             return isCurrent == true
         }
         if let known, use(known.set) { return result }
-        guard lookup.canAfford(steps: ViewTree.maxNamesPerRead, of: owner) else { return nil }
-        _ = use(view.readTree { $0.largeSets.add(key) })
+        guard lookup.canAfford(steps: ViewTree.maxNamesPerRead, of: node.scope) else { return nil }
+        let added: LargeSets.Set? = view.readTree { tree in
+            guard let key = key(in: tree) else { return nil }
+            return tree.largeSets.add(key)
+        }
+        if let added { _ = use(added) }
         return result
     }
 
     /// Returns whether the groups are complete, or nil if the set has been dropped.
-    private func update(_ groups: inout MemberGroups, of set: LargeSets.Set, test: MemberTest, _ lookup: inout Lookup)
-        -> Bool?
-    {
-        let depth: Int = TreeName.labelCount(view.read { $0.tree.name(of: set.key.scope.top) })
+    ///
+    /// - Parameter depth: The number of labels in the set's name.
+    private func update(
+        _ groups: inout MemberGroups, of set: LargeSets.Set, depth: Int, test: MemberTest, _ lookup: inout Lookup
+    ) -> Bool? {
         repeat {
             guard let update = readTree(&lookup, { $0.takeUpdate(for: set) }) else { return nil }
             for index in update.nodes { groups.removeMembers(at: index) }
