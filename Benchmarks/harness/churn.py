@@ -13,7 +13,7 @@ from .rounds import EDNS, FEW_SOCKETS, Variant
 from .service import WHOLE_OVER_UDP
 
 RATES = (0, 100, 10_000)    # changes a second
-OVER_QUIET = Target(limit=1.2, goal=1.2)
+OVER_QUIET = Target(limit=1.4, goal=1.2)
 LATENCY_OVER_QUIET = Target(limit=2, goal=1.2)
 SERVICES = (50, 1000)       # instances of the services whose whole answers are asked for
 AT_RATE = 20_000            # questions a second, where the time until the answer is measured

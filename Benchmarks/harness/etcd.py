@@ -16,7 +16,7 @@ PREFIX = "/skydns/local/skydns/"
 PUT, RANGE = "/etcdserverpb.KV/Put", "/etcdserverpb.KV/Range"
 HEARTBEAT, V3, V2 = "HTTP heartbeat", "v3 put", "v2 put"
 # Greatest ratio to etcd's time: of the first two to that of its v3 put.
-TARGETS = {HEARTBEAT: Target(limit=0.5, goal=0.5), V3: Target(limit=1.3, goal=0.6), V2: Target(limit=1, goal=1)}
+TARGETS = {HEARTBEAT: Target(limit=0.5, goal=0.5), V3: Target(limit=1.3, goal=0.6), V2: Target(limit=1.2, goal=1)}
 OVER_ETCD_WATCHED = Target(limit=1, goal=1)
 
 

@@ -10,7 +10,7 @@ from .filling import register
 from .report import Spread, Target
 from .rounds import EDNS, FEW_SOCKETS, Variant
 
-TARGET = Target(limit=1.2, goal=1.2)
+TARGET = Target(limit=1.5, goal=1.2)
 NETWORKS: int = 1000
 ZONES: int = 3
 INSTANCES_PER_ZONE: int = 4

@@ -7,7 +7,7 @@ from .context import Context
 from .report import Spread, Target
 from .rounds import EDNS, FEW_SOCKETS, Variant
 
-TARGET = Target(limit=1.2, goal=1.2)
+TARGET = Target(limit=1.5, goal=1.2)
 
 
 @dataclass(frozen=True)

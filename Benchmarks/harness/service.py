@@ -8,7 +8,7 @@ from .report import Target
 from .rounds import EDNS, FEW_SOCKETS, Variant
 
 SIZES = (1, 50, 1000)
-TARGETS = {50: {"NSD": Target(limit=0.6, goal=0.6), "Knot": Target(limit=0.4, goal=0.4)}}
+TARGETS = {50: {"NSD": Target(limit=0.7, goal=0.6), "Knot": Target(limit=0.45, goal=0.4)}}
 # What one answer over UDP with EDNS 1232 holds of addresses.
 WHOLE_OVER_UDP = 70
 

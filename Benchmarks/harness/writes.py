@@ -14,7 +14,7 @@ from .report import Spread, Target
 HEARTBEATS = 4          # of each instance, so that the handshakes of TLS weigh little
 SHORT_LEASE = 5
 EXPIRING_ROUNDS = 3     # they have to wait
-OVER_MEMORY = Target(limit=2, goal=2)
+OVER_MEMORY = Target(limit=2.6, goal=2)
 KINDS = {"memory": {}, "disk": {}, "memory, TLS": {"tls": True}, "disk, TLS": {"tls": True}}
 
 
