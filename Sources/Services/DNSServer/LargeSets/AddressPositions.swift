@@ -1,4 +1,4 @@
-/// Finds repeated IPv4 addresses in a list, at a tenth of the cost of a dictionary.
+/// Finds repeated IPv4 addresses in a list, without the hashing cost of a dictionary.
 struct AddressPositions {
     /// Open addressing, at most half full. A slot has the address in its high half, and the position plus 1 in its low.
     private var slots: [UInt64]

@@ -43,7 +43,7 @@ struct LargeSets {
         var memberCount: Int = 0
     }
 
-    /// A set that nobody has read during this many changes is dropped.
+    /// A set is dropped after this many changes without a query.
     static let maxChanges: Int = 4_096
     /// Clients can invent filters, and each set of a name slows its changes down.
     static let maxPerName: Int = 32

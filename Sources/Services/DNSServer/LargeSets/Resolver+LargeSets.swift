@@ -5,7 +5,7 @@ import Synchronization
 
 /// Applies `InstanceSelection` to all members of a large set without reading them all.
 extension Resolver {
-    /// The registrations of a scope that belong to a name. See `members(below:filter:_:)`.
+    /// The registrations of a scope that belong to a name. See the parameters of `Resolver.members`.
     struct MemberTest {
         /// Differs between tests that may give different results for the same registration.
         var id: [UInt8] = []
@@ -34,7 +34,7 @@ extension Resolver {
             }
             let useless: InstanceSelection.Family? = lookup.type == .a ? .ipv6 : lookup.type == .aaaa ? .ipv4 : nil
             let useful = selected.filter { useless == nil || $0.traits.candidate.family != useless }
-            // Two members without records show that the name exists and is not an alias.
+            // Two members of the other family suffice to show that the name exists and is not a single alias.
             let others = selected.filter { useless != nil && $0.traits.candidate.family == useless }.sample(limit: 2)
             if useful.memberCount > ViewTree.sampleMembers { noteSample(of: node, &lookup) }
             if useful.memberCount > ViewTree.maxUnsampledMembers { lookup.markLarge() }
