@@ -78,6 +78,17 @@ import Testing
         #expect(seen.count == 6_000)
     }
 
+    @Test("Without round robin, the truncated responses of a large service still vary")
+    func withoutRoundRobin() throws {
+        let server = try ViewHarness { $0.roundRobin = false }
+        try server.apply((0..<1_500).map { Self.instance($0, on: server) })
+        let responses: [[Int]] = try (0..<5).map { _ in
+            server.advance(seconds: 1)
+            return try server.sendQuery("web.skydns.local", .a).numbers
+        }
+        #expect(Set(responses).count > 1)
+    }
+
     @Test("The fast path gives the same responses as the general one", arguments: [false, true])
     func agree(isMixed: Bool) throws {
         var random = SeededRandom(test: "large sets \(isMixed)")

@@ -18,7 +18,7 @@ extension Resolver {
         let isLargeService: Bool = readTree(&lookup) { tree in
             guard let scope = tree.scope(of: node, filter: filter), !scope.dependsOnOthers else { return false }
             return tree.memberCount(in: scope) > minCount && tree.largeSets.hasRoom(for: tree.members(of: scope.top))
-                && tree.hasInstances(directlyBelow: scope.top)
+                && tree.hasInstances(directlyBelow: scope.top, within: AnswerEngine.inlineStepBudget)
         }
         guard isLargeService, !domains.isDomain(node.name) else { return nil }
         return withGroups(below: node, filter: filter, test: MemberTest(), &lookup) { groups, lookup in
@@ -70,7 +70,11 @@ extension Resolver {
             let start: Int = .random(in: 0...Self.maxAddresses)
             addresses.removeSubrange(start..<start + excess)
         }
-        return groups.count > 1 ? addresses.interleaved() : addresses
+        if groups.count > 1 { addresses = addresses.interleaved() }
+        // Without round robin, every truncated response would otherwise show the same instances.
+        guard !configuration.roundRobin, count > ViewTree.maxUnsampledMembers else { return addresses }
+        let first: Int = .random(in: addresses.indices)
+        return Array(addresses[first...] + addresses[..<first])
     }
 
     /// Encodes the result of `addressList`, as `compose` and `composeSelection` do for records.

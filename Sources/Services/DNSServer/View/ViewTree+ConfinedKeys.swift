@@ -118,10 +118,15 @@ extension ViewTree {
     }
 
     /// Whether a name is `SERVICE` below any tags or directories. Keys in directories reserve no name.
-    func hasInstances(directlyBelow top: Index) -> Bool {
+    ///
+    /// - Parameter limit: The most children to examine.
+    func hasInstances(directlyBelow top: Index, within limit: Int = .max) -> Bool {
         var child: Index = firstChild(of: top)
-        while child != Self.none, self[child].leaf.isEmpty { child = self[child].next }
-        return child != Self.none
+        for _ in 0..<limit {
+            guard child != Self.none, self[child].leaf.isEmpty else { return child != Self.none }
+            child = self[child].next
+        }
+        return false
     }
 
     /// Whether a label names a service, healthy or not, a Kubernetes namespace, or a service's RFC 2782 name.
