@@ -35,7 +35,7 @@ package enum TreeLabel {
 
     /// Returns the DNS label for a tree label.
     package static func plain(_ label: ArraySlice<UInt8>) -> [UInt8] {
-        if isMarked(label) { return Array(label.prefix { $0 != separator }) }
+        if isMarked(label) { return Array(label[..<(label.firstIndex(of: separator) ?? label.endIndex)]) }
         return KeyLayout.isLabel(label) ? Array(label) : KeyLayout.dnsLabel(utf8: Array(label))
     }
 
@@ -46,12 +46,22 @@ package enum TreeLabel {
 
     /// Returns the label in host name form: letters, digits and inner hyphens (RFC 1123 section 2.1).
     package static func host(_ label: ArraySlice<UInt8>) -> [UInt8] {
-        let hyphen = UInt8(ascii: "-")
-        var host: [UInt8] = plain(label)
-        for index in host.indices where host[index] == UInt8(ascii: "_") { host[index] = hyphen }
-        while host.last == hyphen { host.removeLast() }
-        host.removeFirst(host.firstIndex { $0 != hyphen } ?? 0)
-        return host.isEmpty ? [UInt8(ascii: "x")] : host
+        var host: [UInt8] = []
+        let plain: [UInt8] = plain(label)
+        appendHost(ofPlain: plain.span, to: &host)
+        return host
+    }
+
+    /// Appends the host name form of a label that `plain` returned.
+    static func appendHost(ofPlain label: Span<UInt8>, to name: inout [UInt8]) {
+        func isHyphen(_ byte: UInt8) -> Bool { byte == UInt8(ascii: "-") || byte == UInt8(ascii: "_") }
+        var (start, end): (Int, Int) = (0, label.count)
+        while start < end, isHyphen(label[start]) { start += 1 }
+        while start < end, isHyphen(label[end - 1]) { end -= 1 }
+        guard start < end else { return name.append(UInt8(ascii: "x")) }
+        name.append(addingCapacity: end - start) { name in
+            for index in start..<end { name.append(isHyphen(label[index]) ? UInt8(ascii: "-") : label[index]) }
+        }
     }
 }
 
@@ -141,15 +151,57 @@ package struct DerivedNames {
 
     /// The names derived from a name. If several nodes claim the same name, the lowest rank wins: the DNS labels of
     /// original names (0), the lower-case form of an etcd key (1), the host name (2), the form without A-labels (3).
-    func claimed(by name: [UInt8]) -> [(rank: UInt8, name: [UInt8])] { claimed(by: name, host: host(name)) }
+    func claimed(by name: [UInt8]) -> [(rank: UInt8, name: [UInt8])] { claimed(by: name, forms(of: name)) }
 
-    /// The same, for a caller that already has `host(name)`.
-    func claimed(by name: [UInt8], host: [UInt8]?) -> [(rank: UInt8, name: [UInt8])] {
-        let plain: [UInt8]? = self.plain(name)
+    /// The results of `plain`, `host` and, unless it equals the first, `ascii`.
+    typealias Forms = (plain: [UInt8]?, host: [UInt8]?, ascii: [UInt8]?)
+
+    /// Derives all forms in one pass. Every tag of a new instance needs them, and converting a label is costly.
+    func forms(of name: [UInt8]) -> Forms {
+        let (end, bytes): (Int, Span<UInt8>) = (end(name), name.span)
+        var (plain, host): ([UInt8], [UInt8]) = ([], [])
+        plain.reserveCapacity(name.count)
+        host.reserveCapacity(name.count)
+        var (start, hasASCIIForm): (Int, Bool) = (0, false)
+        while start < end {
+            let next: Int = start + 1 + Int(bytes[start])
+            guard next <= end, case let label = TreeLabel.plain(name[start + 1..<next]), (1...63).contains(label.count)
+            else { return (nil, self.host(name), ascii(name)) }
+            plain.append(UInt8(label.count))
+            plain += label
+            let lengthOffset: Int = host.count
+            host.append(0)
+            TreeLabel.appendHost(ofPlain: label.span, to: &host)
+            host[lengthOffset] = UInt8(host.count - lengthOffset - 1)
+            hasASCIIForm = hasASCIIForm || Self.mayChangeInASCII(bytes.extracting(start + 1..<next))
+            start = next
+        }
+        plain += name[end...]
+        host += name[end...]
+        return (
+            plain.count <= TreeName.maxBytes ? plain : nil, host.count <= TreeName.maxBytes ? host : nil,
+            hasASCIIForm ? ascii(name) : nil
+        )
+    }
+
+    /// Whether `TreeLabel.ascii` can differ from `TreeLabel.plain`: it has no A-labels, and collapses runs of hyphens.
+    private static func mayChangeInASCII(_ label: Span<UInt8>) -> Bool {
+        guard label.count <= 63 else { return false }
+        var last: UInt8 = 0
+        for index in label.indices {
+            if label[index] >= 0x80 || label[index] == UInt8(ascii: "-") && last == UInt8(ascii: "-") { return true }
+            last = label[index]
+        }
+        return false
+    }
+
+    /// The same as `claimed(by:)`, for a caller that already has the name's forms.
+    func claimed(by name: [UInt8], _ forms: Forms) -> [(rank: UInt8, name: [UInt8])] {
+        let (plain, host, ascii): Forms = forms
         var claimed: [(rank: UInt8, name: [UInt8])] = []
         if let plain, plain != name { claimed.append((kind(of: name) == .uppercase ? 1 : 0, plain)) }
         if let host, host != name, host != plain { claimed.append((2, host)) }
-        if let ascii = ascii(name), ascii != plain, ascii != host { claimed.append((3, ascii)) }
+        if let ascii, ascii != plain, ascii != host { claimed.append((3, ascii)) }
         // `b.skydns.local` may be another tenant's domain, and `B` a service in `skydns.local`.
         return claimed.filter { domains.haveSameTenant($0.name, name) }
     }

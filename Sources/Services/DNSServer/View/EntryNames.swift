@@ -34,8 +34,9 @@ package struct EntryNames {
                 if known?.insert(name).inserted ?? !names.contains(name) { names.append(name) }
             }
             let (id, service) = (instance.id, instance.service)
-            add(name(id, service, nil, under: domain))
-            for qualifier in instance.qualifiers { add(name(id, service, qualifier, under: domain)) }
+            var labels: [[UInt8]]?
+            add(name(id, service, nil, under: domain, &labels))
+            for qualifier in instance.qualifiers { add(name(id, service, qualifier, under: domain, &labels)) }
             add(podName(of: entry))
             // An instance's key is internal to the store, unless it was written through an etcd API.
             if entry.storedValue == nil { return names }
@@ -67,10 +68,23 @@ package struct EntryNames {
     /// Returns `ID.SERVICE[.QUALIFIER].DOMAIN`, where the qualifier is a tag or a Kubernetes namespace. Nil when the
     /// name would be too long for the DNS.
     func name(_ id: String, _ service: String, _ qualifier: String?, under domain: [UInt8]) -> [UInt8]? {
+        var labels: [[UInt8]]?
+        return name(id, service, qualifier, under: domain, &labels)
+    }
+
+    /// - Parameter known: The tree labels of the ID and the service, which are converted only once for all qualifiers.
+    private func name(
+        _ id: String, _ service: String, _ qualifier: String?, under domain: [UInt8], _ known: inout [[UInt8]]?
+    ) -> [UInt8]? {
         if let name = plainName(id, service, qualifier, under: domain) { return name }
-        let labels = [id, service, qualifier].compactMap { $0.map(TreeLabel.make) }
+        var labels: [[UInt8]] = known ?? [TreeLabel.make(id), TreeLabel.make(service)]
+        known = labels
+        if let qualifier { labels.append(TreeLabel.make(qualifier)) }
         if let name = TreeName.make(labels: labels, under: domain) { return name }
-        guard TreeName.make(labels: labels.map { TreeLabel.plain($0[...]) }, under: domain) != nil else { return nil }
+        let surelyFits: Bool = 64 * labels.count + domain.count <= TreeName.maxBytes && !labels.contains([])
+        guard surelyFits || TreeName.make(labels: labels.map { TreeLabel.plain($0[...]) }, under: domain) != nil else {
+            return nil
+        }
         return TreeName.join(labels, under: domain)
     }
 

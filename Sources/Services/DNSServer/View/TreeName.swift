@@ -23,19 +23,19 @@ package enum TreeName {
     package static func make(labels: [[UInt8]], under parent: [UInt8]) -> [UInt8]? {
         let count = labels.reduce(parent.count) { $0 + 1 + $1.count }
         guard count <= maxBytes, labels.allSatisfy({ (1...63).contains($0.count) }) else { return nil }
-        var name: [UInt8] = []
-        name.reserveCapacity(count)
-        for label in labels {
-            name.append(UInt8(label.count))
-            name.append(contentsOf: label)
-        }
-        name.append(contentsOf: parent)
-        return name
+        return join(labels, under: parent)
     }
 
     /// Prepends internal tree labels (`TreeLabel`), which may be up to 255 bytes long.
     package static func join(_ labels: [[UInt8]], under parent: [UInt8]) -> [UInt8] {
-        labels.flatMap { [UInt8(truncatingIfNeeded: $0.count)] + $0 } + parent
+        var name: [UInt8] = []
+        name.reserveCapacity(labels.reduce(parent.count) { $0 + 1 + $1.count })
+        for label in labels {
+            name.append(UInt8(truncatingIfNeeded: label.count))
+            name.append(contentsOf: label)
+        }
+        name.append(contentsOf: parent)
+        return name
     }
 
     /// The name without its first label; nil for the root.

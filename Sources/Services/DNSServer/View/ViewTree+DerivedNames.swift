@@ -46,11 +46,11 @@ extension ViewTree {
     func family(of name: NewName) -> (members: [NameFamily.Member], host: [UInt8]?) {
         guard name.kind != .host else { return ([.init(name: name, flags: NameNode.Flag.host)], nil) }
         let original: [UInt8] = name.name
-        let host: [UInt8]? = derivedNames.host(original)
-        let derived: [NameFamily.Member] = derivedNames.claimed(by: original, host: host).map {
+        let forms: DerivedNames.Forms = derivedNames.forms(of: original)
+        let derived: [NameFamily.Member] = derivedNames.claimed(by: original, forms).map {
             .init(name: names.make($0.name), flags: NameNode.Flag.derived | UInt16($0.rank) << NameNode.Flag.rankShift)
         }
-        return ([.init(name: name)] + derived, host)
+        return ([.init(name: name)] + derived, forms.host)
     }
 
     /// Claims the derived names of a new node.
