@@ -5,17 +5,17 @@ import Synchronization
 /// *commit group* (`CommitGroup`), which it commits in one transaction.
 extension Registry {
     /// Restores persisted content and returns the number of entries that could not be restored. Call this before any
-    /// other write.
-    package func restore(_ content: DurableContent, isRenamed: Bool) -> Int {
+    /// other write, and pass the last reference to the content, so that its memory is reused.
+    package func restore(_ content: consuming DurableContent, isRenamed: Bool) -> Int {
         let (notifications, refused) = state.withLock { state in
             // Nothing waits for the lock during startup, so leave these steps out of the metrics.
             defer { _ = state.core.steps.take() }
             state.previousOrigin = content.clock?.origin
-            let result = state.core.restore(content, isRenamed: isRenamed, now: clock.now)
+            let result = state.core.restore(&content, isRenamed: isRenamed, now: clock.now)
             return (state.publish([result.outcome]), result.refused)
         }
         finish(notifications)
-        BackgroundResult.free(consume notifications)
+        BackgroundResult.free((consume notifications, consume content))
         return refused
     }
 

@@ -99,10 +99,10 @@ extension Registry {
     ///   - reserved: The highest revision that clients may have seen, or nil if every revision that they saw was
     ///     persisted.
     package func restore(
-        _ content: DurableContent, history: DurableHistory?, isRenamed: Bool, above reserved: Int64?
+        _ content: consuming DurableContent, history: consuming DurableHistory?, isRenamed: Bool, above reserved: Int64?
     ) -> Int {
         state.withLock { state in
-            guard let history else {
+            guard let history = copy history else {
                 // A damaged file may have lost its revision reservation but not its entries.
                 let maxRevision = content.entries.lazy.compactMap { $0.revisions?.modified }.max() ?? 0
                 return state.core.startNewRange(above: max(reserved ?? 0, maxRevision), clock)
@@ -110,11 +110,11 @@ extension Registry {
             state.core.revisionSequence.restore(history.revisionRanges, unixMilliseconds: clock.unixMilliseconds)
             state.core.setRevision(history.revision)
         }
-        let refused = restore(content, isRenamed: isRenamed)
+        let refused = restore(consume content, isRenamed: isRenamed)
         state.withLock { state in
-            if let history {
+            if var history = history.take() {
                 state.core.setRevision(history.revision)
-                state.core.restoreFeed(from: history)
+                state.core.restoreFeed(from: &history)
                 if let reserved { state.core.startNewRange(above: reserved, clock) }
             } else if state.core.feed.compactedRevision > 0 {
                 // Move past the compacted revision, so that a new watch that resumes from the current revision is not

@@ -26,6 +26,32 @@ struct RevisionTests {
         }
     }
 
+    @Test("Restored history holds an instance once, and a value from an etcd client as it was written")
+    func compactHistory() async throws {
+        let directory = try TemporaryDirectory()
+        let raw = Array(#"{ "service": "web", "id": "raw", "host": "10.0.0.1" }"#.utf8)
+        let first = try PersistedRegistry(directory)
+        let start = first.registry.revision
+        for id in ["a", "b", "raw"] {
+            let instance = InstanceAttributes(
+                service: "web", id: id, tags: ["blue"], endpointType: "tcp", endpoint: "10.0.0.1:80")
+            let value: PutValue =
+                id == "raw" ? .bytes(raw) : .registration(Registration(host: .ipv4(1), port: 80, instance: instance))
+            let key = first.registry.layout.primaryKey(service: "web", id: id)
+            try await first.writer.apply([.put(namespace: .default, key: key, value: value, lease: .permanent)])
+            try await first.writer.apply([.delete(namespace: .default, key: key)])
+        }
+        let before = try Self.changeLog(first.registry, after: start)
+        first.persister.close()
+
+        let again = try PersistedRegistry(directory)
+        #expect(try Self.changeLog(again.registry, after: start) == before)
+        let removed = try again.registry.changes(after: start).flatMap(\.changes).compactMap(\.previous)
+        try #require(removed.map(\.storedValue) == [nil, nil, raw])
+        #expect(removed[0].common === removed[1].common)
+        again.persister.close()
+    }
+
     @Test(
         "The history and revision survive clean restarts after random operations",
         arguments: 0..<12 * SeededRandom.effort)

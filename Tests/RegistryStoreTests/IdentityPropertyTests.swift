@@ -73,7 +73,7 @@ struct IdentityPropertyTests {
             // Cover both sorted input, as read from a file, and unsorted input.
             if random.below(2) == 0 { content.entries.shuffle(using: &random) }
             var next = try MergeTests.store(origin: 7)
-            _ = next.restore(content, isRenamed: false, now: MergeTests.now)
+            _ = next.restore(&content, isRenamed: false, now: MergeTests.now)
             let again = Self.shown(next)
             let problem = next.checkInvariants()
             #expect(problem == nil)

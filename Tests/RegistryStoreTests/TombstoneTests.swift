@@ -101,6 +101,53 @@ struct TombstoneTests {
         #expect(fixture.registry.state.withLock { $0.core.tombstones.floors[7] } ?? 0 > 100)
     }
 
+    @Test("Keys that share templates are found and listed in order", arguments: 0..<10 * SeededRandom.effort)
+    func sharedKeys(round: Int) throws {
+        var random = SeededRandom(seed: UInt64(round))
+        func part(_ lengths: [Int]) -> [UInt8] {
+            let (length, filler) = (lengths[random.below(lengths.count)], UInt8(random.below(2)))
+            return (0..<length).map { _ in random.oneIn(40) ? UInt8(random.below(256)) : filler }
+        }
+        var table = TombstoneTable(limits: RegistryLimits())
+        var expected: [EntryKey: Version] = [:]
+        let (starts, ends) = ((0..<4).map { _ in part([1, 30, 300]) }, (0..<3).map { _ in part([0, 20, 270]) })
+        for sequence in UInt64(1)...600 {
+            let key = EntryKey(
+                Namespace(["a", "ab", "default"][random.below(3)]),
+                starts[random.below(4)] + part([0, 1, 6, 7, 38, 54, 100, 246, 247]) + ends[random.below(3)])
+            #expect(table.find(key.namespace, key.key)?.version == expected[key])
+            let version = Version(hlc: sequence, kind: .delete, origin: 1, sequence: sequence)
+            table.insert(key.namespace, key.key, version, at: 0, wasLeased: false)
+            expected[key] = version
+        }
+        #expect(table.all().map { EntryKey($0.namespace, $0.key) } == expected.keys.sorted())
+        for (key, version) in expected {
+            #expect(table.find(key.namespace, key.key)?.version == version)
+            table.supersede(key.namespace, key.key)
+        }
+        let (count, bytes) = (table.count, table.bytes)
+        #expect(count == 0 && bytes == 0)
+    }
+
+    @Test("The tombstones of a deployment store little more than the IDs", arguments: [false, true])
+    func deployments(isOneBatch: Bool) throws {
+        var random = SeededRandom(seed: 1)
+        let fixture = try Fixture()
+        let keys = (0..<2_000).map { number in
+            let id = String((0..<36).map { _ in Array("0123456789abcdef")[random.below(16)] })
+            return fixture.key("app-\(number % 10)/node-\(random.below(200))%2F_nomad-task-\(id)-server-app-http")
+        }
+        for key in keys { try fixture.put(key, "v") }
+        if isOneBatch {
+            try fixture.registry.apply([.deleteRange(namespace: .default, lower: [0], upper: [255])])
+        } else {
+            for key in keys { try fixture.delete(key) }
+        }
+        let counts = fixture.registry.counts()
+        #expect(counts.tombstones == 2_000 && counts.tombstoneBytes < 2_000 * 240)
+        #expect(Set(fixture.registry.state.withLock { $0.core.tombstones.all().map(\.key) }) == Set(keys))
+    }
+
     @Test("A key that is repeatedly written and deleted leaves one tombstone")
     func flapping() throws {
         let fixture = try Fixture()
@@ -110,7 +157,8 @@ struct TombstoneTests {
         }
         let counts = fixture.registry.counts()
         #expect(counts.tombstones == 1)
-        #expect(counts.tombstoneBytes == fixture.registry.state.withLock { $0.core.tombstones.all()[0].cost })
+        let tombstone = fixture.registry.state.withLock { $0.core.tombstones.all()[0] }
+        #expect(counts.tombstoneBytes == tombstone.cost + tombstone.template.cost)
     }
 
     @Test(

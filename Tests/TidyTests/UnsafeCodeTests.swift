@@ -88,6 +88,7 @@ struct UnsafeCodeTests {
         "TapRing.swift",
         "TerminalDevice.swift",
         "TextFile.swift",
+        "Tombstone.swift",
         "TreeNode.swift",
         "UDPWorker.swift",
         "ViewTree.swift",

@@ -114,18 +114,22 @@ package final class RegistryPersister: Sendable {
     package static func open(
         _ directory: DataDirectory, registry: Registry, layout: String, settings: Settings, logger: Logger
     ) throws(DataDirectoryError) -> (persister: RegistryPersister, start: Start) {
-        let (file, reading, damage, outOfSpace) = try directory.openOrRead(for: registry.reader)
+        let (file, damage, outOfSpace): (RegistryFile?, DataDirectory.Damage?, SQLiteError?)
+        var reading: FileContents
+        (file, reading, damage, outOfSpace) = try directory.openOrRead(for: registry.reader)
         let isIntact = damage == nil && reading.problems.isEmpty
         let isRenamed = reading.metadata.node.map { $0 != registry.node } ?? false
         if isRenamed { registry.setFormerNode(reading.metadata.node) }
         if isRenamed, settings.isGossipNode { registry.restoreLeases(asOwnedBy: reading.metadata.node) }
+        let (entries, tombstones): (Int, Int) = (reading.content.entries.count, reading.content.tombstones.count)
+        let isFullSnapshot: Bool = isRenamed || reading.content.hasUnnumbered
         // After a crash, clients may have seen revisions that were not persisted: same-value puts, and recent
         // changes that no caller waited for. All of them are within the reserved range, so skip past it.
         let refused = registry.restore(
-            reading.content, history: isIntact ? reading.history : nil, isRenamed: isRenamed,
+            exchange(&reading.content, with: DurableContent()), history: isIntact ? reading.history.take() : nil,
+            isRenamed: isRenamed,
             above: directory.wasSealed && isIntact ? nil : reading.metadata.reserved)
-        registry.startJournal(
-            maxCount: settings.maxJournalEntries, isFullSnapshot: isRenamed || reading.content.hasUnnumbered)
+        registry.startJournal(maxCount: settings.maxJournalEntries, isFullSnapshot: isFullSnapshot)
         var metadata = reading.metadata
         (metadata.node, metadata.layout) = (registry.node, layout)
         // Without a `fileStatus`, `reopen` salvages the file and writes the whole registry.
@@ -137,9 +141,8 @@ package final class RegistryPersister: Sendable {
         if let file { try persister.begin(with: file) }
         if let outOfSpace { _ = persister.finish(0, outOfSpace, isScheduled: false) }
         let start = Start(
-            entries: reading.content.entries.count - refused, tombstones: reading.content.tombstones.count,
-            refused: refused, damage: damage, isIntact: isIntact, metadata: reading.metadata)
-        BackgroundResult.free(consume reading)
+            entries: entries - refused, tombstones: tombstones, refused: refused, damage: damage, isIntact: isIntact,
+            metadata: reading.metadata)
         return (persister, start)
     }
 

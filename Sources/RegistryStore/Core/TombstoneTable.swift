@@ -1,37 +1,14 @@
-/// The record of a removed entry. It holds enough to reject older writes of the key, but not the value.
-package final class Tombstone: Sendable {
-    package let namespace: Namespace
-    package let key: [UInt8]
-    package let version: Version
-    /// When this node applied the removal, in monotonic milliseconds.
-    package let removedAt: Int64
-    /// Whether the entry had a lease, which shortens the tombstone's retention.
-    package let wasLeased: Bool
-    /// Whether it counts towards the per-namespace limit on deletes of unseen keys, which are keys that had no entry on
-    /// this node. Another node may still deliver an older write of such a key.
-    fileprivate let isUnseen: Bool
-    fileprivate let slot: UInt32
-
-    fileprivate init(
-        namespace: Namespace, key: [UInt8], version: Version, removedAt: Int64, wasLeased: Bool, isUnseen: Bool,
-        slot: UInt32
-    ) {
-        self.isUnseen = isUnseen
-        self.namespace = namespace
-        self.key = key
-        self.version = version
-        self.removedAt = removedAt
-        self.wasLeased = wasLeased
-        self.slot = slot
-    }
-
-    /// The estimated memory use in bytes: the object, the key array, slots in two trees and the age list.
-    var cost: Int { 216 + key.count }
-}
+import Synchronization
 
 /// Tombstones by namespace and key.
 enum TombstoneOrder: TreeOrder {
     static func sortBytes(of element: Tombstone) -> SortBytes { SortBytes(element.namespace.text, then: element.key) }
+
+    static func compare(_ probe: [UInt8], with element: Tombstone, skipping skipped: Int) -> Int {
+        let keyStart: Int = element.namespace.text.utf8.count + 1
+        guard skipped >= keyStart else { return sortBytes(of: element).compare(probe: probe, skipping: skipped) }
+        return element.compare(key: probe.span.extracting(droppingFirst: keyStart))
+    }
 
     static func probe(_ namespace: Namespace, _ key: [UInt8]) -> [UInt8] {
         SortBytes(namespace.text, then: key).joined
@@ -185,29 +162,37 @@ struct TombstoneTable: ~Copyable {
     ///
     /// - Parameter isInOrder: Whether the removals are in one namespace and sorted by key.
     mutating func insert(_ removals: ArraySlice<Change>, isInOrder: Bool, at now: Int64) {
-        let created = removals.compactMap { change in
-            change.previous.map {
-                make($0.namespace, $0.key, change.version, at: now, wasLeased: $0.lease != nil)
-            }
+        var created: [Tombstone] = []
+        created.reserveCapacity(removals.count)
+        for change in removals {
+            guard let entry = change.previous else { continue }
+            created.append(
+                make(
+                    entry.namespace, entry.key, change.version, at: now, wasLeased: entry.lease != nil,
+                    beside: isInOrder || tree.isEmpty ? created.last : nil))
         }
         for older in tree.insert(all: isInOrder ? created : TombstoneOrder.sorted(created)) { release(older) }
         enforceMemoryLimit()
     }
 
     /// Creates a tombstone and adds it to every index except the tree by key.
+    ///
+    /// - Parameter neighbor: The tombstone of the previous key, if it is not in that tree yet.
     private mutating func make(
         _ namespace: Namespace, _ key: [UInt8], _ version: Version, at now: Int64, wasLeased: Bool,
-        isUnseen: Bool = false
+        isUnseen: Bool = false, beside neighbor: Tombstone? = nil
     ) -> Tombstone {
         let slot = takeSlot()
-        let tombstone = Tombstone(
-            namespace: namespace, key: key, version: version, removedAt: now, wasLeased: wasLeased,
-            isUnseen: isUnseen, slot: slot)
+        let tombstone = Tombstone.make(
+            namespace, key,
+            Tombstone.Removal(version: version, removedAt: now, wasLeased: wasLeased, isUnseen: isUnseen, slot: slot),
+            beside: neighbor ?? tree.nearest(to: TombstoneOrder.probe(namespace, key)))
         if isUnseen { track(unseen: tombstone) }
         slots[Int(slot)] = tombstone
         pendingUpdates?.inserted.append(tombstone)
         dots?.insert(tombstone)
         bytes += tombstone.cost
+        if tombstone.template.users.add(1, ordering: .relaxed).oldValue == 0 { bytes += tombstone.template.cost }
         if wasLeased { links.append(slot, to: &leased) } else { links.append(slot, to: &permanent) }
         return tombstone
     }
@@ -257,6 +242,7 @@ struct TombstoneTable: ~Copyable {
             if dots?.find(dot) === tombstone { dots?.remove(dot) }
         }
         bytes -= tombstone.cost
+        if tombstone.template.users.subtract(1, ordering: .relaxed).newValue == 0 { bytes -= tombstone.template.cost }
         if tombstone.isUnseen { untrack(unseen: tombstone) }
         let slot = tombstone.slot
         if tombstone.wasLeased { links.remove(slot, from: &leased) } else { links.remove(slot, from: &permanent) }

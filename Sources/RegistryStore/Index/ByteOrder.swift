@@ -28,6 +28,21 @@ enum ByteOrder {
         bytes.count >= prefix.count && compare(bytes.span.extracting(first: prefix.count), prefix.span) == 0
     }
 
+    /// Returns how many bytes at the start are equal, up to `limit`, which must not exceed either count.
+    static func commonPrefixCount(_ a: Span<UInt8>, _ b: Span<UInt8>, limit: Int) -> Int {
+        var count: Int = 0
+        while count + 8 <= limit, digest(a, at: count) == digest(b, at: count) { count += 8 }
+        while count < limit, a[count] == b[count] { count += 1 }
+        return count
+    }
+
+    /// The same for the bytes at the end.
+    static func commonSuffixCount(_ a: Span<UInt8>, _ b: Span<UInt8>, limit: Int) -> Int {
+        var count: Int = 0
+        while count < limit, a[a.count - 1 - count] == b[b.count - 1 - count] { count += 1 }
+        return count
+    }
+
     /// Compares the UTF-8 bytes of two strings. Unlike `String`'s order, this distinguishes canonically equivalent
     /// strings.
     static func compare(_ a: String, _ b: String) -> Int { compare(a.utf8Span.span, b.utf8Span.span) }

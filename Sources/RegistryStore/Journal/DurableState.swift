@@ -191,21 +191,41 @@ package struct DurableEntry: Hashable, Sendable {
 }
 
 /// A persisted tombstone.
+///
+/// It takes the form that it will have in the store. Restoring replaces one at a time, so each reuses the memory of its
+/// persisted form, and a restart needs no more than the running server did.
 package struct DurableTombstone: Hashable, Sendable {
-    package var namespace: Namespace
-    package var key: [UInt8]
-    package var version: Version
+    /// Its `removedAt` is not used.
+    private let tombstone: Tombstone
     /// When this node applied the removal, in Unix milliseconds.
     package var removedAt: Int64
-    package var wasLeased: Bool
 
-    package init(namespace: Namespace, key: [UInt8], version: Version, removedAt: Int64, wasLeased: Bool) {
-        self.namespace = namespace
-        self.key = key
-        self.version = version
+    /// - Parameter previous: The tombstone of an adjacent key.
+    package init(
+        namespace: Namespace, key: [UInt8], version: Version, removedAt: Int64, wasLeased: Bool,
+        beside previous: DurableTombstone? = nil
+    ) {
+        let removal = Tombstone.Removal(version: version, removedAt: 0, wasLeased: wasLeased)
+        tombstone = .make(namespace, key, removal, beside: previous?.tombstone)
         self.removedAt = removedAt
-        self.wasLeased = wasLeased
     }
+
+    package init(_ tombstone: Tombstone, now: Moment) {
+        self.tombstone = tombstone
+        removedAt = now.unix &- max(0, now.monotonic &- tombstone.removedAt)
+    }
+
+    package var namespace: Namespace { tombstone.namespace }
+    package var key: [UInt8] { tombstone.key }
+    package var version: Version { tombstone.version }
+    package var wasLeased: Bool { tombstone.wasLeased }
+
+    package static func == (a: DurableTombstone, b: DurableTombstone) -> Bool {
+        a.key == b.key && a.namespace == b.namespace && a.version == b.version && a.removedAt == b.removedAt
+            && a.wasLeased == b.wasLeased
+    }
+
+    package func hash(into hasher: inout Hasher) { hasher.combine(key) }
 
     package func precedes(_ other: DurableTombstone) -> Bool {
         isOrderedBefore(namespace, key, precedes: other.namespace, other.key)

@@ -3,10 +3,14 @@ extension StoreCore {
     /// Restores persisted content as this process's first revision. Leases that this node owns restart with their full
     /// duration.
     ///
-    /// - Parameter isRenamed: Whether the node's name has changed. If so, entries whose leases it owns get new
-    ///   versions, so that peers learn the new name.
+    /// - Parameters:
+    ///   - content: Its tombstones are removed as they are restored.
+    ///   - isRenamed: Whether the node's name has changed. If so, entries whose leases it owns get new versions, so
+    ///     that peers learn the new name.
     /// - Returns: The outcome, and the number of entries that could not be restored.
-    mutating func restore(_ content: DurableContent, isRenamed: Bool, now: Moment) -> (outcome: Outcome, refused: Int) {
+    mutating func restore(
+        _ content: inout DurableContent, isRenamed: Bool, now: Moment
+    ) -> (outcome: Outcome, refused: Int) {
         if let persisted = content.clock {
             clock.restore(persisted.hlc)
             context.restore(origin: persisted.origin, head: persisted.sequence, gaps: [])
@@ -15,7 +19,7 @@ extension StoreCore {
         for (origin, persisted) in content.origins.sorted(by: { $0.key < $1.key }) {
             context.restore(origin: origin, head: persisted.head, gaps: persisted.gaps)
         }
-        tombstones.restore(content, now: now)
+        tombstones.restore(&content, now: now)
         leasesExtendedAt = now.monotonic
         leases.beginRestoring(content)
         for lease in content.leases { _ = restoreLease(lease, now: now) }
@@ -148,11 +152,14 @@ extension StoreCore {
 
 extension TombstoneTable {
     /// Restores persisted tombstones and floors. A tombstone's age includes the time that the node was down.
-    fileprivate mutating func restore(_ content: DurableContent, now: Moment) {
+    fileprivate mutating func restore(_ content: inout DurableContent, now: Moment) {
         for (origin, persisted) in content.origins.sorted(by: { $0.key < $1.key }) where persisted.floor > 0 {
             restoreFloor(of: origin, to: persisted.floor)
         }
-        for persisted in content.tombstones.sorted(by: { $0.removedAt < $1.removedAt }) {
+        var remaining: [DurableTombstone] = exchange(&content.tombstones, with: [])
+        remaining.sort { $0.removedAt < $1.removedAt }
+        remaining.reverse()
+        while let persisted = remaining.popLast() {
             let age = max(0, now.unix &- persisted.removedAt)
             insert(
                 persisted.namespace, persisted.key, persisted.version, at: now.monotonic &- age,

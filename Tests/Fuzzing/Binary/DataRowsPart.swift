@@ -98,7 +98,7 @@ struct DataRowsPart: FuzzPart {
         for tombstone in loaded.content.tombstones {
             try checkEqual(Row(tombstone).decode(for: nil, beside: nil), .tombstone(tombstone), "tombstone")
         }
-        for batch in loaded.history?.batches ?? [] where batch.revision >= 0 {
+        for batch in (loaded.history?.pages ?? []).flatMap({ $0() }) where batch.revision >= 0 {
             try checkEqual(HistoryBytes.decode(HistoryBytes.encode([batch])), [batch], "history")
         }
         let ranges = loaded.metadata.revisionRanges

@@ -7,7 +7,8 @@ extension SQLiteDatabase {
     ///
     /// Each row holds the changes above the revision in its `after` column, up to and including its `revision`.
     func readHistory(_ loaded: inout FileContents) throws(SQLiteError) {
-        var batches: [DurableBatch] = []
+        var pages: [DurableHistory.Page] = []
+        var latestRevisions: [EntryKey: EntryRevisions] = [:]
         var (historyStart, latestRevision): (Int64?, Int64?)
         let statement = try SQLiteStatement(
             self, "SELECT revision, after, changes, checksum FROM history ORDER BY revision")
@@ -20,16 +21,19 @@ extension SQLiteDatabase {
                 return
             }
             // Only the rows after the last gap form a usable history.
-            if previousRevision != latestRevision { (batches, historyStart) = ([], previousRevision) }
-            batches += decoded
+            if previousRevision != latestRevision {
+                (pages, latestRevisions, historyStart) = ([], [:], previousRevision)
+            }
+            pages.append { HistoryBytes.decode(bytes) ?? [] }
+            for batch in decoded { latestRevisions.record(batch) }
             latestRevision = revision
         }
         guard let historyStart, let latestRevision else { return }
         let ranges = loaded.metadata.recoverRevisionRanges(upTo: latestRevision)
         guard !ranges.isEmpty else { return }
         loaded.history = DurableHistory(
-            revision: latestRevision, revisionRanges: ranges, compacted: historyStart, batches: batches)
-        loaded.content.updateRevisions(from: batches)
+            revision: latestRevision, revisionRanges: ranges, compacted: historyStart, pages: pages)
+        loaded.content.updateRevisions(to: latestRevisions)
     }
 }
 
@@ -47,28 +51,22 @@ extension DatabaseMetadata {
     }
 }
 
+extension [EntryKey: EntryRevisions] {
+    /// Collects the revisions of the keys whose last change was a put that left the value unchanged.
+    fileprivate mutating func record(_ batch: DurableBatch) {
+        for change in batch.changes where !change.contentChanged || !isEmpty {
+            self[EntryKey(change.namespace, change.key)] = change.contentChanged ? nil : change.after
+        }
+    }
+}
+
 extension DurableContent {
     /// Brings the entries' revisions up to date. A put that leaves the value unchanged gets a new revision but does not
     /// rewrite the entry's row, so only the history records that revision.
-    fileprivate mutating func updateRevisions(from batches: [DurableBatch]) {
-        struct EntryKey: Hashable {
-            let namespace: Namespace
-            let key: [UInt8]
-        }
-        var latestRevisions: [EntryKey: EntryRevisions] = [:]
-        for batch in batches {
-            for change in batch.changes {
-                let entryKey = EntryKey(namespace: change.namespace, key: change.key)
-                if change.contentChanged {
-                    if !latestRevisions.isEmpty { latestRevisions[entryKey] = nil }
-                } else {
-                    latestRevisions[entryKey] = change.after
-                }
-            }
-        }
+    fileprivate mutating func updateRevisions(to latestRevisions: [EntryKey: EntryRevisions]) {
         guard !latestRevisions.isEmpty else { return }
         for index in entries.indices {
-            if let revisions = latestRevisions[EntryKey(namespace: entries[index].namespace, key: entries[index].key)] {
+            if let revisions = latestRevisions[EntryKey(entries[index].namespace, entries[index].key)] {
                 entries[index].revisions = revisions
             }
         }

@@ -38,6 +38,8 @@ extension SQLiteDatabase {
             try loaded.recordingDamage("notes") { (loaded) throws(SQLiteError) in try readNotes(&loaded) }
         }
         if !loaded.problems.isEmpty { loaded.content.forgetLostOperations() }
+        // The pages in SQLite's cache are not read again.
+        try? execute("PRAGMA shrink_memory")
         return loaded
     }
 
@@ -260,7 +262,8 @@ extension FileContents {
 
     /// Adds a row to the content. Returns false if the row is damaged and was skipped.
     fileprivate mutating func add(_ row: Row, isIntact: Bool, _ reader: SharedReader? = nil) -> Bool {
-        guard isIntact, let decoded = row.decode(for: reader, beside: content.entries.last) else { return false }
+        guard isIntact, let decoded = row.decode(for: reader, beside: content.entries.last, or: content.tombstones.last)
+        else { return false }
         switch decoded {
         case .entry(let entry): content.entries.append(entry)
         case .tombstone(let tombstone): content.tombstones.append(tombstone)

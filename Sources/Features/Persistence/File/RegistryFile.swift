@@ -299,12 +299,7 @@ struct RegistryFile: Sendable {
         if let tombstone = finalState.tombstone,
             tombstone.version >= finalState.record?.entry.version ?? tombstone.version
         {
-            let age = max(0, now.monotonic &- tombstone.removedAt)
-            return try put(
-                Row(
-                    DurableTombstone(
-                        namespace: tombstone.namespace, key: tombstone.key, version: tombstone.version,
-                        removedAt: now.unix &- age, wasLeased: tombstone.wasLeased)))
+            return try put(Row(DurableTombstone(tombstone, now: now)))
         }
         // The entry was removed without a tombstone.
         if let entry = finalState.record?.entry { try drop(entry.namespace, entry.key) }

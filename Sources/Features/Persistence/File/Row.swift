@@ -94,15 +94,17 @@ struct Row: Hashable, Sendable {
     /// Decodes the row, or returns nil if it is invalid.
     ///
     /// `reader` is the value reader of the registry that will load the entry. `previous` is the entry decoded from the
-    /// preceding row, whose attributes are reused where they are equal.
-    func decode(for reader: SharedReader?, beside previous: DurableEntry?) -> Decoded? {
+    /// preceding row, whose attributes are reused where they are equal, and `removed` is the preceding tombstone.
+    func decode(for reader: SharedReader?, beside previous: DurableEntry?, or removed: DurableTombstone? = nil)
+        -> Decoded?
+    {
         guard let kind = UInt8(exactly: kind).flatMap({ OperationKind(rawValue: $0) }), !key.isEmpty else { return nil }
         let version = Version(hlc: hlc, kind: kind, origin: origin, sequence: sequence)
         guard kind == .write else {
             return .tombstone(
                 DurableTombstone(
                     namespace: Namespace(text: namespace), key: key, version: version, removedAt: time,
-                    wasLeased: has(Flag.wasLeased)))
+                    wasLeased: has(Flag.wasLeased), beside: removed))
         }
         guard let value, length >= 0 else { return nil }
         let id = lease == 0 ? nil : LeaseID(lease)
