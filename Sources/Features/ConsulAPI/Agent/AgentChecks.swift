@@ -74,6 +74,7 @@ final class AgentChecks: Sendable {
         var heartbeats: [Intent] = []
         switch key.holder {
         case .service(let storeID):
+            if hasNothingToCompare(storeID, at: key) { return }
             exists = try await changes.update(service: storeID, in: key.namespace, cause: .health) { record, entry in
                 record.checks = track(record.checks, of: record.checkSubject, at: key, entry)
                 heartbeats = missingHeartbeats(of: record.checks, record.checkSubject, at: key)
@@ -88,6 +89,14 @@ final class AgentChecks: Sendable {
         }
         if !exists { state.withLock { untrack(key, &$0) } }
         if exists, !heartbeats.isEmpty { try await changes.apply(heartbeats) }
+    }
+
+    /// Whether a service has no checks, and had none, and its node gives it no health either.
+    private func hasNothingToCompare(_ storeID: String, at key: RecordKey) -> Bool {
+        guard let entry = changes.registry.entry(namespace: key.namespace, id: storeID),
+            ServiceRecord.hasNoHealth(entry), state.withLock({ $0.records[key] == nil })
+        else { return false }
+        return changes.node(changes.agent.node, in: key.namespace)?.checks.isEmpty ?? true
     }
 
     /// Returns the intents that start the TTL of healthy checks that have neither a heartbeat entry nor a known report,

@@ -7,6 +7,7 @@ import RegistryStore
 extension ConsulAPI {
     /// The most services to write concurrently, which hides the latency of an external store.
     private static let maxConcurrentWrites = 16
+    private static let maxRecordsPerTask = 32
     /// The pause after a batch of changes, so that a service with many checks is written once for many results.
     private static let writeInterval = Duration.milliseconds(20)
     /// How often to retry failed writes, and to look for failed agents and removed services.
@@ -30,11 +31,13 @@ extension ConsulAPI {
     /// Reconciles the services and nodes of this agent that have changed.
     func reconcileChanged() async {
         membership.setNeedsPresence(inventory.hasLocalRecords, for: "consul", isOptional: true)
-        let keys = inventory.takeChangedLocal()
+        let keys: [RecordKey] = Array(inventory.takeChangedLocal())
+        // Most records need no write, and a task for each would cost as much as comparing it.
+        let perTask: Int = min(1 + keys.count / Self.maxConcurrentWrites, Self.maxRecordsPerTask)
         await withTaskGroup(of: Void.self) { group in
-            for (index, key) in keys.enumerated() {
+            for (index, start) in stride(from: 0, to: keys.count, by: perTask).enumerated() {
                 if index >= Self.maxConcurrentWrites { await group.next() }
-                group.addTask { await checks.reconcile(key) }
+                group.addTask { for key in keys[start...].prefix(perTask) { await checks.reconcile(key) } }
             }
         }
     }

@@ -126,6 +126,16 @@ struct ServiceRecord: Sendable {
         return instance.extra?.contains(text: #""Interval":"#) ?? false
     }
 
+    /// Returns true only if a Consul service has no checks, results or drain, and no mark of a critical node. That is
+    /// much cheaper than parsing `extra`.
+    static func hasNoHealth(_ entry: Entry) -> Bool {
+        guard entry.storedValue == nil, let instance = entry.instance, instance.origin == origin,
+            instance.health == nil, let extra = instance.extra
+        else { return false }
+        return extra.contains(text: #""EnableTagOverride":false,"Checks":[]"#)
+            && !extra.contains(text: #""IsNodeCritical":"#)
+    }
+
     /// Returns `isOfAgent` without parsing `extra`, in which it is the last field.
     static func isOfAgent(_ entry: Entry) -> Bool {
         let field = #","Agent":true}"#.utf8
