@@ -355,7 +355,7 @@ let executable = Target.executableTarget(
         [
             "APISupport", "Basics", "CommandSupport", "DNSServer", "DNSWire", "FeatureAPI", "Files", "HTTPClient",
             "HTTPServer", "HealthChecks", "JSON", "RegistryService", "RegistryStore", "ServerRuntime", "Settings",
-            "ArgumentParser", "Logging", "NIOCore", "NIOHTTP1", "NIOPosix", "UnixSignals",
+            "ArgumentParser", "Logging", "NIOCore", "NIOHTTP1", "UnixSignals",
         ])
         + (extensions + features).map { module in
             let traits: [String] = optionalFeatures.filter { $0.modules.contains(module.name) }.map(\.trait.name)

@@ -136,6 +136,10 @@ package final class Registry: Sendable {
         } ?? false
     }
 
+    /// Whether a write would wait neither for the lock, nor for a disk or an external store. It does not block, so
+    /// another thread may take the lock right afterwards.
+    package var canWriteNow: Bool { !isMirror && state.withLockIfFree { $0.journal == nil } == true }
+
     /// Runs `body` under the store's lock and records the steps that it took.
     func locked<Value: Sendable, Failure: Error>(
         _ body: (inout State) throws(Failure) -> Value

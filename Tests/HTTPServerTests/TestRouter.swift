@@ -6,7 +6,8 @@ import Logging
 /// A router with a few routes and a minimal dialect.
 enum TestRouter {
     static func make(
-        counters: HTTPCounters = HTTPCounters(), add: (inout RouteTable<APISupport.Operation>) -> Void = { _ in }
+        counters: HTTPCounters = HTTPCounters(), rules: RequestRules = RequestRules(),
+        add: (inout RouteTable<APISupport.Operation>) -> Void = { _ in }
     ) -> Router {
         var routes = RouteTable<APISupport.Operation>()
         routes.add(.get, "/open", Operation("Open", access: .open) { _ in HTTPResponse(status: .ok) })
@@ -18,7 +19,8 @@ enum TestRouter {
             })
         add(&routes)
         return Router(
-            routes: routes, dialect: TestDialect(), authenticator: OpenAuthenticator(), counters: counters,
+            routes: routes, dialect: TestDialect(), authenticator: OpenAuthenticator(), rules: rules,
+            counters: counters,
             warnings: WarningLimiter(now: { 0 }), logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
     }
 

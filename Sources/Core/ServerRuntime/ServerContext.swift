@@ -1,5 +1,5 @@
 package import Basics
-import NIOCore
+package import NIOCore
 package import NIOPosix
 
 /// The services that the runtime offers to every feature of a server.
@@ -33,9 +33,12 @@ package struct ServerContext: Sendable {
         connectionMemory = memory.limit == nil ? nil : MemoryBudget(limit: memory.bytes(for: .connections))
     }
 
-    /// The event loops of the HTTP listeners and the hang monitor.
+    /// The event loop of the hang monitor and the watchdog. Nothing on it waits for a lock.
+    package static let monitorLoop: any EventLoop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
+
+    /// The event loops of the HTTP listeners.
     ///
-    /// Nothing on these loops waits for a lock, so a deadlocked server can still report its state. Requests are handled
-    /// in tasks, so a few loops are enough.
+    /// They start no work for the store while its lock is held, so a deadlocked server can still report its state. Slow
+    /// requests are handled in tasks, so a few loops are enough.
     package static let operatorLoops: MultiThreadedEventLoopGroup = .init(numberOfThreads: max(1, System.coreCount / 4))
 }

@@ -112,6 +112,7 @@ package struct ConsulAPI: Sendable {
         routes.declare("ConsulAgentRegister", registering: .field(["Name"]))
         routes.declare("ConsulAgentRegisterCheck", registering: .field(["ServiceID"]))
         routes.declare("ConsulCatalogRegister", registering: .field(["Service", "Service"]))
+        routes.declare(shortWrites: "ConsulAgentRegister", "ConsulCatalogRegister")
         // Unknown `/v1` paths get Consul's error format rather than the listener's.
         ConsulPath.addFallback(to: &routes, dialect: dialect)
     }
@@ -161,6 +162,8 @@ package struct ConsulAPI: Sendable {
 
     /// Runs a request that may take several writes, and waits for the disk only after the last.
     private func write(_ request: ConsulRequest, by handle: Handler) async throws(APIError) -> HTTPResponse {
+        // A registration may have started on an event loop, which must not wait for the inventory.
+        if inventory.isBusy { await Task.yield() }
         let commit = DeferredCommit()
         let outcome: Operation.Outcome = await DeferredCommit.$current.withValue(commit) {
             do throws(APIError) {

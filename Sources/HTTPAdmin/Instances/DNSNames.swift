@@ -40,6 +40,9 @@ package struct DNSNames: Sendable {
         self.areUsual = areUsual
     }
 
+    /// Returns true only if the entry resolves under its service's name. That is much faster than listing its names.
+    func isUsual(_ entry: Entry) -> Bool { areUsual([entry], true) }
+
     private final class CheckedVersion: Sendable {
         let value: Atomic<UInt64>
 

@@ -187,7 +187,7 @@ struct InstanceView {
     private var omitsDNSFields: Bool {
         guard let names, !hasUsualNames else { return true }
         guard names.hasDomain(entry.namespace) else { return false }
-        if !entry.isHealthy { return true }
+        if !entry.isHealthy || names.isUsual(entry) { return true }
         return DNSNames.isExpected(names.ofEntry(entry), of: service)
     }
 

@@ -78,6 +78,7 @@ package struct InstancesAPI: Sendable {
         routes.add(.get, "/api/v1/namespaces", namespaces.forOperators.cancelOnDisconnect)
         routes.declare("GetInstance", reading: .oneEntry())
         routes.declare("Register", "Update", registering: .field(["service_name"]))
+        routes.declare(shortWrites: "Register", "Update")
     }
 
     // MARK: Writing

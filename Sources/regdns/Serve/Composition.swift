@@ -7,7 +7,6 @@ import HTTPServer
 import HealthChecks
 import Logging
 import NIOCore
-import NIOPosix
 import RegistryService
 import RegistryStore
 import ServerRuntime
@@ -54,8 +53,7 @@ struct Composition: Sendable {
     func run() async throws {
         let log = logs.logger("main")
         for warning in settings.warnings { log.warning("\(warning)") }
-        // Nothing on this loop waits for a lock, so the monitor keeps running when other components hang.
-        let monitorLoop = ServerContext.operatorLoops.next()
+        let monitorLoop: any EventLoop = ServerContext.monitorLoop
         manager.follow(on: monitorLoop) { [parts] in parts.livenessFailures.isEmpty }
 
         for part in try await assemble(monitorLoop: monitorLoop, logger: log) { parts.add(part) }
@@ -173,6 +171,7 @@ struct Composition: Sendable {
         let (http, registry, access) = (server.http, server.registry, accessPolicy(of: server))
         var rules: RequestRules = access.rules
         rules.completeness = registry.completeness
+        rules.canWriteNow = { registry.canWriteNow }
         rules.scopedAccess = { [scopeRules = http.scopeRules] in
             ScopedAccess($0, in: $1, of: registry, rules: scopeRules)
         }

@@ -69,6 +69,9 @@ final class AgentInventory: Sendable {
         (localChanges, continuation) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }
 
+    /// Whether another thread is using the index. After a bulk change, its `refresh` takes long.
+    var isBusy: Bool { state.withLockIfAvailable { _ in true } == nil }
+
     /// Processes the changes in the store since the last call. This also wakes blocking queries.
     func refresh() {
         let hasLocalChanges = state.withLock { state in

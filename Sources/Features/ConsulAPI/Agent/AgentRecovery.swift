@@ -46,6 +46,8 @@ struct AgentRecovery: Sendable {
         var failure: APIError?
         // A service's health depends on its node's checks, so nodes come first.
         for (key, entry) in due.filter(\.key.isNode) + due.filter({ !$0.key.isNode }) {
+            // An urgent step may have started on an event loop.
+            await Task.yield()
             do throws(APIError) {
                 try await recover(key, entry, isRenamed: former[key] != nil)
                 inventory.forget(key)

@@ -110,6 +110,8 @@ extension ConsulChanges {
     /// Deregisters a node and all of its services.
     func deregister(node name: String, in namespace: Namespace) async throws(APIError) {
         try ScopedAccess.require { _ throws(RegistryError) in throw ConsulAPI.nodeDenial }
+        // A registration that renames a node may have started on an event loop, and this reads every instance.
+        await Task.yield()
         try await endSessions(ofNode: name, in: namespace)
         let entries = registry.instances(namespace: namespace).filter { ServiceRecord.node(of: $0) == name }
         let heartbeats = KeyRange(prefix: CheckHeartbeat.key(node: name, check: ""))

@@ -14,6 +14,8 @@ package struct RequestRules: Sendable {
     package var openRequests: OpenRequests?
     /// Decides which operations get 503 because the node lacks data.
     package var completeness = Completeness()
+    /// Whether a write would need no wait, so that a registration can start on the event loop. It must not block.
+    package var canWriteNow: @Sendable () -> Bool = { false }
 
     package init(operators: Operators? = nil) { self.operators = operators }
 

@@ -78,6 +78,8 @@ package final class Operation: Sendable {
     package var scopedTokens: ScopedTokens { traits.scopedTokens }
     /// Set if the operation registers an instance or a check, so that its errors are logged.
     var registeredService: RejectionLog.ServiceName? { traits.registeredService }
+    /// Whether the handler may start on an event loop.
+    var isShortWrite: Bool { traits.isShortWrite }
     var scopedFastPath: ScopedFastPath? { traits.scopedFastPath }
     private let traits: Traits
 
@@ -88,6 +90,7 @@ package final class Operation: Sendable {
         var admitsOperators = false
         var cancelsOnDisconnect = false
         var isOperational = false
+        var isShortWrite = false
         var reads = Reads.byMethod
         var mayDeny: (@Sendable (HTTPCall) -> Bool)?
         var scopedTokens = ScopedTokens.rejected
@@ -139,6 +142,8 @@ package final class Operation: Sendable {
 
     /// Marks an operation that reports on or controls the node, so that it also runs while the initial state loads.
     package var operational: Operation { with { $0.isOperational = true } }
+
+    var shortWrite: Operation { with { $0.isShortWrite = true } }
 
     /// A copy of this operation that scoped tokens may call.
     package var alsoForScopedTokens: Operation { with(scopedTokens: .admitted) }

@@ -15,6 +15,11 @@ extension RouteTable<Operation> {
         updateTargets { names.contains($0.name) ? $0.mayDeny(where: condition) : $0 }
     }
 
+    /// Declares writes whose handlers may start on an event loop, under the rules of `Deferred.startedImmediately`.
+    package mutating func declare(shortWrites names: String...) {
+        updateTargets { names.contains($0.name) ? $0.shortWrite : $0 }
+    }
+
     /// Declares that scoped tokens may call the operations.
     package mutating func declare(_ names: [String], scopedTokens: Operation.ScopedTokens) {
         updateTargets { names.contains($0.name) ? $0.with(scopedTokens: scopedTokens) : $0 }

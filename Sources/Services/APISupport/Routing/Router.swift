@@ -18,6 +18,9 @@ package final class Router: HTTPResponder {
     private let tracer: (any RequestTracer)?
     private let logger: Logger
 
+    /// The size up to which a body is parsed on an event loop.
+    private static let maxShortBodyBytes: Int = 4_096
+
     /// - Parameters:
     ///   - dialect: The dialect for unmatched requests and for operations without their own.
     ///   - tracer: Nil disables tracing.
@@ -199,7 +202,7 @@ package final class Router: HTTPResponder {
         return switch revocable(begun, operation, invocation, validity) {
         case .now(let outcome): .now(finish(outcome, invocation.call, operation, start, namespace))
         case .later(let wait):
-            .later { [self] in
+            startedIfShort(operation, invocation.call, start) { [self] in
                 finish(await start.withTrace(wait), invocation.call, operation, start, namespace)
             }
         case .longPoll(let wait):
@@ -211,6 +214,18 @@ package final class Router: HTTPResponder {
                 finish(await start.withTrace(wait), invocation.call, operation, start, namespace)
             }
         }
+    }
+
+    /// Starts a small write on the event loop if it is unlikely to wait, and defers all other work to a task. Checking
+    /// a token's scope can take a scan, so those requests are deferred too.
+    private func startedIfShort(
+        _ operation: Operation, _ call: HTTPCall, _ start: RequestStart,
+        _ work: @escaping @Sendable () async -> HTTPResponse
+    ) -> Deferred<HTTPResponse> {
+        let isShort: Bool =
+            operation.isShortWrite && call.body.count <= Self.maxShortBodyBytes && start.identity?.scope == nil
+            && rules.canWriteNow()
+        return isShort ? Deferred.later(work).startedImmediately() : .later(work)
     }
 
     /// Names the request as the author of its writes. Those wait for the store, so only deferred work makes any.
