@@ -30,19 +30,22 @@ struct RevisionTests {
     func compactHistory() async throws {
         let directory = try TemporaryDirectory()
         let raw = Array(#"{ "service": "web", "id": "raw", "host": "10.0.0.1" }"#.utf8)
-        let first = try PersistedRegistry(directory)
-        let start = first.registry.revision
-        for id in ["a", "b", "raw"] {
-            let instance = InstanceAttributes(
-                service: "web", id: id, tags: ["blue"], endpointType: "tcp", endpoint: "10.0.0.1:80")
-            let value: PutValue =
-                id == "raw" ? .bytes(raw) : .registration(Registration(host: .ipv4(1), port: 80, instance: instance))
-            let key = first.registry.layout.primaryKey(service: "web", id: id)
-            try await first.writer.apply([.put(namespace: .default, key: key, value: value, lease: .permanent)])
-            try await first.writer.apply([.delete(namespace: .default, key: key)])
+        let (start, before): (Int64, [String])
+        do {
+            let first = try PersistedRegistry(directory)
+            start = first.registry.revision
+            for id in ["a", "b", "raw"] {
+                let instance = InstanceAttributes(
+                    service: "web", id: id, tags: ["blue"], endpointType: "tcp", endpoint: "10.0.0.1:80")
+                let registration = Registration(host: .ipv4(1), port: 80, instance: instance)
+                let value: PutValue = id == "raw" ? .bytes(raw) : .registration(registration)
+                let key = first.registry.layout.primaryKey(service: "web", id: id)
+                try await first.writer.apply([.put(namespace: .default, key: key, value: value, lease: .permanent)])
+                try await first.writer.apply([.delete(namespace: .default, key: key)])
+            }
+            before = try Self.changeLog(first.registry, after: start)
+            first.persister.close()
         }
-        let before = try Self.changeLog(first.registry, after: start)
-        first.persister.close()
 
         let again = try PersistedRegistry(directory)
         #expect(try Self.changeLog(again.registry, after: start) == before)

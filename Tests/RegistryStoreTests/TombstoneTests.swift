@@ -135,7 +135,8 @@ struct TombstoneTests {
         let fixture = try Fixture()
         let keys = (0..<2_000).map { number in
             let id = String((0..<36).map { _ in Array("0123456789abcdef")[random.below(16)] })
-            return fixture.key("app-\(number % 10)/node-\(random.below(200))%2F_nomad-task-\(id)-server-app-http")
+            let (service, node) = ("app-\(number % 10)", "node-\(random.below(200))")
+            return fixture.key("\(service)/\(node)%2F_nomad-task-\(id)-server-\(service)-http")
         }
         for key in keys { try fixture.put(key, "v") }
         if isOneBatch {
@@ -144,7 +145,10 @@ struct TombstoneTests {
             for key in keys { try fixture.delete(key) }
         }
         let counts = fixture.registry.counts()
-        #expect(counts.tombstones == 2_000 && counts.tombstoneBytes < 2_000 * 240)
+        // An object and an array with the whole key would take 216 bytes besides the key.
+        let wholeKeys: Int = keys.reduce(0) { $0 + 216 + $1.count }
+        #expect(counts.tombstones == 2_000)
+        #expect(counts.tombstoneBytes < wholeKeys * 4 / 5)
         #expect(Set(fixture.registry.state.withLock { $0.core.tombstones.all().map(\.key) }) == Set(keys))
     }
 
