@@ -76,6 +76,8 @@ for number in range(300):
     name, id, address = f"d{number // 20}", f"i{number}", f"10.1.0.{number % 20}"
     service = {"ID": id, "Service": "c" + name, "Tags": ["v1"], "Port": 80}
     send("PUT", "/v1/catalog/register", {"Node": "n" + address, "Address": address, "Service": service})
+    tags = ["traefik.enable=true", "v1"]
+    send("PUT", "/v1/agent/service/register", {"ID": "_task-" * 12 + id, "Name": "a" + name, "Address": address, "Tags": tags})
     send("POST", "/api/v1/instances", {"service_name": name, "endpoint": {"type": "tcp", "value": address + ":80"}})
     instance = {"instanceId": id, "app": "e" + name, "hostName": "h", "ipAddr": address, "status": "UP"}
     send("POST", "/eureka/apps/e" + name, {"instance": {**instance, "dataCenterInfo": {"name": "MyOwn"}}})
