@@ -152,6 +152,32 @@ struct TombstoneTests {
         #expect(Set(fixture.registry.state.withLock { $0.core.tombstones.all().map(\.key) }) == Set(keys))
     }
 
+    @Test("A restart with a lower memory limit retains the newest tombstones", arguments: [false, true])
+    func restored(isInKeyOrder: Bool) throws {
+        var limits = RegistryLimits()
+        limits.tombstoneBytes = 20_000
+        let fixture = try Fixture(limits: limits)
+        let now = fixture.clock.registryClock.now
+        var content = DurableContent()
+        content.tombstones = (0..<500).map { age in
+            DurableTombstone(
+                namespace: .default, key: fixture.key("k\(age * 7 % 500)"),
+                version: Version(hlc: 1, kind: .delete, origin: 1, sequence: UInt64(500 - age)),
+                removedAt: now.unix - Int64(age), wasLeased: age % 2 == 0)
+        }
+        if isInKeyOrder { content.tombstones.sort { $0.precedes($1) } }
+        #expect(fixture.registry.restore(content, isRenamed: false) == 0)
+
+        let counts = fixture.registry.counts()
+        #expect(counts.tombstones > 50 && counts.tombstoneBytes <= 20_000)
+        #expect(counts.tombstones + counts.tombstonesEvicted == 500)
+        for age in 0..<500 {
+            let key = fixture.key("k\(age * 7 % 500)")
+            let removedAt = fixture.registry.state.withLock { $0.core.tombstones.find(.default, key)?.removedAt }
+            #expect(removedAt == (age < counts.tombstones ? now.monotonic - Int64(age) : nil))
+        }
+    }
+
     @Test("A key that is repeatedly written and deleted leaves one tombstone")
     func flapping() throws {
         let fixture = try Fixture()

@@ -121,6 +121,10 @@ struct TombstoneTable: ~Copyable {
 
     private mutating func add(_ tombstone: Tombstone) {
         if let older = tree.insert(tombstone) { release(older) }
+        enforceLimits(after: tombstone)
+    }
+
+    private mutating func enforceLimits(after tombstone: Tombstone) {
         while tombstone.isUnseen, let oldest = oldestOverLimit(in: tombstone.namespace) {
             forget(oldest)
             unseenEvicted += 1
@@ -175,6 +179,30 @@ struct TombstoneTable: ~Copyable {
         enforceMemoryLimit()
     }
 
+    /// Fills an empty table with persisted tombstones, and frees each of those as it proceeds. A tombstone's age includes
+    /// the time that the node was down.
+    ///
+    /// - Parameter persisted: Each key may appear only once. In key order, they share templates and need no sorting.
+    mutating func restore(_ persisted: inout [DurableTombstone], now: Moment) {
+        var restored: [Tombstone] = []
+        restored.reserveCapacity(persisted.count)
+        persisted.reverse()
+        while let next = persisted.popLast() {
+            let removal = Tombstone.Removal(
+                version: next.version, removedAt: now.monotonic &- max(0, now.unix &- next.removedAt),
+                wasLeased: next.wasLeased, isUnseen: DeleteSelector.isSelector(in: next.namespace), slot: takeSlot())
+            restored.append(Tombstone.make(next.namespace, next.key, removal, beside: restored.last))
+        }
+        persisted = []
+        // Built at once, the tree's nodes have no spare capacity.
+        tree = OrderedTree(sorted: TombstoneOrder.sorted(restored))
+        restored.sort { $0.removedAt < $1.removedAt }
+        for tombstone in restored {
+            enlist(tombstone)
+            enforceLimits(after: tombstone)
+        }
+    }
+
     /// Creates a tombstone and adds it to every index except the tree by key.
     ///
     /// - Parameter neighbor: The tombstone of the previous key, if it is not in that tree yet.
@@ -187,14 +215,20 @@ struct TombstoneTable: ~Copyable {
             namespace, key,
             Tombstone.Removal(version: version, removedAt: now, wasLeased: wasLeased, isUnseen: isUnseen, slot: slot),
             beside: neighbor ?? tree.nearest(to: TombstoneOrder.probe(namespace, key)))
-        if isUnseen { track(unseen: tombstone) }
+        enlist(tombstone)
+        return tombstone
+    }
+
+    /// Adds the newest tombstone to every index except the tree by key.
+    private mutating func enlist(_ tombstone: Tombstone) {
+        let slot: UInt32 = tombstone.slot
+        if tombstone.isUnseen { track(unseen: tombstone) }
         slots[Int(slot)] = tombstone
         pendingUpdates?.inserted.append(tombstone)
         dots?.insert(tombstone)
         bytes += tombstone.cost
         if tombstone.template.users.add(1, ordering: .relaxed).oldValue == 0 { bytes += tombstone.template.cost }
-        if wasLeased { links.append(slot, to: &leased) } else { links.append(slot, to: &permanent) }
-        return tombstone
+        if tombstone.wasLeased { links.append(slot, to: &leased) } else { links.append(slot, to: &permanent) }
     }
 
     private mutating func enforceMemoryLimit() {

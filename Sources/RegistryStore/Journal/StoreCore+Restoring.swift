@@ -18,8 +18,9 @@ extension StoreCore {
         }
         for (origin, persisted) in content.origins.sorted(by: { $0.key < $1.key }) {
             context.restore(origin: origin, head: persisted.head, gaps: persisted.gaps)
+            if persisted.floor > 0 { tombstones.restoreFloor(of: origin, to: persisted.floor) }
         }
-        tombstones.restore(&content, now: now)
+        tombstones.restore(&content.tombstones, now: now)
         leasesExtendedAt = now.monotonic
         leases.beginRestoring(content)
         for lease in content.leases { _ = restoreLease(lease, now: now) }
@@ -147,23 +148,5 @@ extension StoreCore {
         else { return nil }
         leases.start(slot, length: lease.milliseconds, suspended: lease.isSuspended, now: now)
         return slot
-    }
-}
-
-extension TombstoneTable {
-    /// Restores persisted tombstones and floors. A tombstone's age includes the time that the node was down.
-    fileprivate mutating func restore(_ content: inout DurableContent, now: Moment) {
-        for (origin, persisted) in content.origins.sorted(by: { $0.key < $1.key }) where persisted.floor > 0 {
-            restoreFloor(of: origin, to: persisted.floor)
-        }
-        var remaining: [DurableTombstone] = exchange(&content.tombstones, with: [])
-        remaining.sort { $0.removedAt < $1.removedAt }
-        remaining.reverse()
-        while let persisted = remaining.popLast() {
-            let age = max(0, now.unix &- persisted.removedAt)
-            insert(
-                persisted.namespace, persisted.key, persisted.version, at: now.monotonic &- age,
-                wasLeased: persisted.wasLeased)
-        }
     }
 }
