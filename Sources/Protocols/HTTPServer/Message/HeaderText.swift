@@ -11,6 +11,7 @@ package enum HeaderText {
     /// Whether a Content-Type names JSON in UTF-8: `application/json` in any case, charset absent or UTF-8.
     package static func isJSON(contentType: String?) -> Bool {
         guard let contentType else { return false }
+        if contentType == "application/json" { return true }
         let parts = contentType.split(separator: ";").map { trimmed($0).lowercased() }
         guard parts.first == "application/json" else { return false }
         return parts.dropFirst().allSatisfy { parameter in
