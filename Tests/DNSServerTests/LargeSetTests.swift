@@ -5,17 +5,22 @@ import Testing
 
 @testable import ConsulAPI
 @testable import DNSServer
+@testable import DNSTransfer
 
 /// The responses of large services follow their changes without reading the other instances again.
 @Suite struct LargeSetTests {
     /// The clients of zone N are in 192.N.0.0/16.
     private static let zones = ["eu/a", "eu/b", "us/c"].compactMap { Locality($0) }
 
-    private static func server(responseBytes: Int = AnswerMemory.defaultLimit) throws -> ViewHarness {
+    private static func server(responseBytes: Int = AnswerMemory.defaultLimit, isOnlyPassing: Bool = false) throws
+        -> ViewHarness
+    {
         let networks = try zones.enumerated().map {
             LocalityMap.Network(network: try #require(IPNetwork.parse("192.\($0).0.0/16")), locality: $1)
         }
-        let consul = ConsulDomain(name: try OwnerName("consul"), datacenter: "dc1", directory: FixedConsulDirectory())
+        let consul = ConsulDomain(
+            name: try OwnerName("consul"), datacenter: "dc1", directory: FixedConsulDirectory(),
+            isOnlyPassing: isOnlyPassing)
         return try ViewHarness(responseBytes: responseBytes) {
             $0.localities = LocalityMap(node: nil, networks: networks)
             $0.serve(consul)
@@ -25,14 +30,15 @@ import Testing
     private static func instance(
         _ number: Int, of service: String = "web", zone: Int? = nil, host: ServiceHost? = nil, port: Int = 80,
         priority: Int = 0, weight: Int = 0, tags: [String] = [], check: ViewHarness.Check? = nil,
-        lease: LeaseRequest = .permanent, on server: ViewHarness
+        lease: LeaseRequest = .permanent, endpointType: String = "tcp", text: String = "", on server: ViewHarness
     ) -> Intent {
         var instance = InstanceAttributes(
-            service: service, id: "i\(number)", tags: tags, endpointType: "tcp", endpoint: "e")
+            service: service, id: "i\(number)", tags: tags, endpointType: endpointType, endpoint: "e")
         instance.explicitLocality = zones.dropFirst(zone ?? number % 3).first
-        let registration = Registration(
+        var registration = Registration(
             host: host ?? .ipv4(0x0A00_0000 + UInt32(number)), port: port, priority: priority, weight: weight,
             instance: instance)
+        registration.text = text
         return .put(
             namespace: .default, key: server.registry.layout.primaryKey(service: service, id: instance.id),
             value: .registration(registration.withHealth(check?.health())), lease: lease)
@@ -146,6 +152,68 @@ import Testing
         try server.apply([Self.instance(4, host: .ipv6(1, 4), on: server)])
         #expect(try numbers() == [[2], [2], [2]])
         #expect(try server.sendQuery("web.service.consul", .aaaa).numbers == [4])
+    }
+
+    @Test("Every query finds the few instances that have its tag, protocol or record type", arguments: [false, true])
+    func rareInstances(hasPolicy: Bool) throws {
+        let server = try Self.server()
+        try server.apply((0..<5_000).map { Self.instance($0, tags: ["v1"], on: server) })
+        if hasPolicy { try server.store(policy: #"{"max_answers":8}"#) }
+        try server.apply([
+            Self.instance(10, tags: ["canary"], on: server), Self.instance(20, endpointType: "udp", on: server),
+            Self.instance(30, host: .ipv6(1, 30), tags: ["v1"], on: server), Self.instance(40, text: "t", on: server),
+        ])
+        let queries: [(name: String, type: RRType)] = [
+            ("canary.web.service.consul", .a), ("_web._canary.service.consul", .srv), ("web.service.consul", .aaaa),
+            ("_web._udp.skydns.local", .srv), ("_web._udp.skydns.local", .ptr), ("i50._web._tcp.skydns.local", .srv),
+            ("web.skydns.local", .aaaa), ("v1.skydns.local", .aaaa), ("*.web.skydns.local", .aaaa),
+            ("web.skydns.local", .txt),
+        ]
+        for (name, type) in queries {
+            for round in 0..<2 {
+                try server.apply([Self.instance(100 + round, port: Int(type.rawValue), tags: ["v1"], on: server)])
+                let response = try server.sendQuery(name, type, tcp: true)
+                #expect(response.answers.count == 1 && !response.isTruncated, "\(name) \(type)")
+            }
+        }
+        #expect(try server.sendQuery("canary.web.service.consul", .aaaa).rcode == .noError)
+        try server.remove("web", 10)
+        #expect(try server.sendQuery("canary.web.service.consul", .a).rcode == .nxDomain)
+    }
+
+    @Test("With only-passing, a Consul name follows the few instances that pass")
+    func onlyPassing() throws {
+        let server = try Self.server(isOnlyPassing: true)
+        try server.apply((0..<5_000).map { Self.instance($0, check: .warning, on: server) })
+        for number in [1, 4_999] {
+            try server.apply([Self.instance(number, check: .passing, on: server)])
+            let response = try server.sendQuery("web.service.consul", .a, tcp: true)
+            #expect(response.numbers == [number] && !response.isTruncated)
+            try server.apply([Self.instance(number, check: .warning, on: server)])
+            #expect(try server.sendQuery("web.service.consul", .a).rcode == .nxDomain)
+        }
+    }
+
+    @Test("A zone transfer has both address families of a large service's best priority")
+    func transfer() throws {
+        let server = try Self.server()
+        try server.apply((0..<4_200).map { Self.instance($0, priority: $0 < 5 ? 5 : 20, on: server) })
+        try server.apply((0..<5).map { Self.instance(5_000 + $0, host: .ipv6(1, UInt64($0)), priority: 5, on: server) })
+        try server.store(policy: #"{"failover":true}"#)
+        let owner = try DomainName("web.skydns.local")
+        let types = try server.makeSnapshotter().snapshot().records.filter { $0.owner == owner }.map(\.type)
+        #expect([RRType.a, .aaaa].map { type in types.count { $0 == type } } == [5, 5])
+    }
+
+    @Test("A name with too many instances is not searched for a rare record type")
+    func largestSearch() throws {
+        let server = try Self.server(responseBytes: 2 * 4_200 * MemberGroups.memberBytes)
+        try server.apply((0..<4_200).map { Self.instance($0, on: server) })
+        #expect(try server.sendQuery("web.skydns.local", .txt).rcode == .noError)
+        #expect(server.view.read { $0.tree.largeSets.memberCount } == 4_200)
+        try server.apply([Self.instance(5_000, on: server)])
+        #expect(try server.sendQuery("web.skydns.local", .txt).rcode == .noError)
+        #expect(server.view.read { $0.tree.largeSets.evictions } == 0)
     }
 
     @Test("A scan continues if the node at its cursor is removed")

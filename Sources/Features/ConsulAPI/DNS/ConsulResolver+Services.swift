@@ -91,7 +91,7 @@ extension ConsulResolver {
         let notes: (any LookupObserver)? = lookup.notes
         let suffix = tag.map { [UInt8(ascii: ".")] + $0 } ?? []
         // The type selects among the tagged addresses.
-        let id: [UInt8] = Array("consul \(type.rawValue)".utf8) + suffix
+        let id: [UInt8] = Array("consul \(Resolver.addressTypes.contains(type) ? type.rawValue : 0)".utf8) + suffix
         for (treeNode, treeName) in spellings(ofService: label, &lookup) {
             guard var service = ServiceLabel(treeName) else { continue }
             let members = resolver.members(below: treeNode, id: id, &lookup) { member in

@@ -175,7 +175,7 @@ extension RecordSource {
         let defaults = resolver.configuration.defaults
         var candidates: [InstanceSelection.Candidate] = []
         if count < ViewTree.sampleMembers || filter.isOwnOnly || filter.omitsTags || policy.failover {
-            let members = resolver.members(below: node, filter: filter, &lookup)
+            let members = resolver.members(below: node, filter: filter, types: [], &lookup)
             guard lookup.isPartial else { return members }
             candidates = members.map { InstanceSelection.Candidate($0.registration, $0.entry.condition, defaults) }
         }

@@ -1,12 +1,12 @@
 import RegistryStore
 
-/// The members of a large set, grouped by what `InstanceSelection` knows about them: priority, condition, locality and
-/// address family. The cost of a selection depends on the number of groups, and a change touches only one member.
+/// The members of a large set, grouped by what decides whether a response has them: priority, condition, locality and
+/// record types. The cost of a selection depends on the number of groups, and a change touches only one member.
 struct MemberGroups: Sendable {
     /// What the members of a group have in common.
     struct Traits: Hashable, Sendable {
         let candidate: InstanceSelection.Candidate
-        let isPortlessPod: Bool
+        let records: RecordKinds
         /// Whether they are directly below the name, and have neither a host name nor a SkyDNS group. Their address
         /// records then depend on nothing else.
         let isPlain: Bool

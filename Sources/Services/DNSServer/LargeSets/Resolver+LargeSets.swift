@@ -3,7 +3,7 @@ import DNSWire
 import RegistryStore
 import Synchronization
 
-/// Applies `InstanceSelection` to all members of a large set without reading them all.
+/// Selects among all members of a large set without reading them all.
 extension Resolver {
     /// The registrations of a scope that belong to a name. See the parameters of `Resolver.members`.
     struct MemberTest {
@@ -13,33 +13,65 @@ extension Resolver {
         var isEligible: (NameMember) -> Bool = { _ in true }
     }
 
-    /// Returns the best tier among all registrations of a sampled set, or a sample of that tier. A sample of the whole
-    /// set might not contain that priority or zone at all. Returns nil if the policy has only one tier.
-    func bestTier(
-        below node: NameNode, policy: RoutingPolicy, filter: ViewTree.MemberFilter, test: MemberTest,
-        _ lookup: inout Lookup
+    /// Returns the members of a response, or a sample of them, chosen among all registrations of a large set. Returns
+    /// nil if the tree's own sample will do.
+    ///
+    /// That sample may lack the best priority, the client's zone, a rare tag or a rare record type altogether.
+    func groupedMembers(
+        below node: NameNode, filter: ViewTree.MemberFilter, insteadOf sample: [ViewTree.Found], policy: RoutingPolicy?,
+        test: MemberTest, queried: RecordKinds, _ lookup: inout Lookup
     ) -> [NameMember]? {
-        let isLocal: Bool = policy.prefersLocal && lookup.locality.origin != nil
-        guard policy.failover || isLocal else { return nil }
+        let policy: RoutingPolicy = (Self.failoverTypes.contains(lookup.type) ? policy : nil) ?? RoutingPolicy()
+        let hasTiers: Bool = policy.failover || policy.prefersLocal && lookup.locality.origin != nil
+        if !hasTiers {
+            guard Self.isSparse(sample, test: test, queried: queried),
+                readTree(&lookup, { $0.largeSets.hasRoom(for: $0.walkCost(below: node)) })
+            else { return nil }
+        }
         return withGroups(below: node, filter: filter, test: test, &lookup) { groups, lookup in
-            let all: [MemberGroups.Group] = groups.all
-            guard !all.isEmpty else { return nil }
-            let (selected, selection, area) = bestGroups(of: all, in: groups, policy: policy, &lookup)
-            lookup.locality.isDecided = isLocal
-            if let notes = lookup.notes {
-                let ranked = all.filter { !policy.failover || $0.traits.candidate.priority == selection.activePriority }
-                if isLocal { explain(ranked, by: selection, in: area, test: test, to: notes, &lookup) }
-                let total: Int = view.read { $0.tree.memberCount(of: node) }
-                notes.noteScan(of: node, total: total, priority: selection.activePriority)
+            var selected: [MemberGroups.Group] = groups.all.filter { $0.traits.candidate.condition != .absent }
+            if selected.isEmpty { return [] }
+            if hasTiers {
+                selected = bestTier(of: groups, below: node, policy: policy, test: test, &lookup)
+            } else {
+                if hasPolicies { lookup.sample = .init(service: service(namedBy: node, lookup)?.service) }
+                lookup.notes?.noteScan(of: node, total: view.read { $0.tree.memberCount(of: node) }, priority: nil)
             }
-            let useless: InstanceSelection.Family? = lookup.type == .a ? .ipv6 : lookup.type == .aaaa ? .ipv4 : nil
-            let useful = selected.filter { useless == nil || $0.traits.candidate.family != useless }
-            // Two members of the other family suffice to show that the name exists and is not a single alias.
-            let others = selected.filter { useless != nil && $0.traits.candidate.family == useless }.sample(limit: 2)
+            let useful: [MemberGroups.Group] = selected.filter { $0.traits.records.serves(queried) }
+            // Two members of each other group show that the name exists, in which zones, and that it is no alias.
+            let others: [ArraySlice<MemberGroups.Member>] = selected.filter { !$0.traits.records.serves(queried) }
+                .prefix(ViewTree.maxUnsampledMembers).map { $0.members.prefix(2) }
             if useful.memberCount > ViewTree.sampleMembers { noteSample(of: node, &lookup) }
             if useful.memberCount > ViewTree.maxUnsampledMembers { lookup.markLarge() }
             return members(useful.sample(limit: ViewTree.sampleMembers) + others, test: test, &lookup).interleaved()
         }
+    }
+
+    /// Whether a sample leaves the name so few records that its response would pass for a complete one.
+    private static func isSparse(_ sample: [ViewTree.Found], test: MemberTest, queried: RecordKinds) -> Bool {
+        var missing: Int = ViewTree.maxUnsampledMembers
+        for found in sample where missing > 0 {
+            guard let member = NameMember(found).flatMap(test.choose), test.isEligible(member) else { continue }
+            if RecordKinds(of: member.registration).serves(queried) { missing -= 1 }
+        }
+        return missing > 0
+    }
+
+    /// Returns the groups of the best tier for the client, and explains the choice.
+    private func bestTier(
+        of groups: MemberGroups, below node: NameNode, policy: RoutingPolicy, test: MemberTest, _ lookup: inout Lookup
+    ) -> [MemberGroups.Group] {
+        let all: [MemberGroups.Group] = groups.all
+        let isLocal: Bool = policy.prefersLocal && lookup.locality.origin != nil
+        let (selected, selection, area) = bestGroups(of: all, in: groups, policy: policy, &lookup)
+        lookup.locality.isDecided = isLocal
+        if let notes = lookup.notes {
+            let ranked = all.filter { !policy.failover || $0.traits.candidate.priority == selection.activePriority }
+            if isLocal { explain(ranked, by: selection, in: area, test: test, to: notes, &lookup) }
+            let total: Int = view.read { $0.tree.memberCount(of: node) }
+            notes.noteScan(of: node, total: total, priority: selection.activePriority)
+        }
+        return selected
     }
 
     /// Returns the groups of the best tier for the client.
@@ -121,7 +153,7 @@ extension Resolver {
                 let condition: InstanceCondition = test.isEligible(member) ? member.entry.condition : .absent
                 let traits = MemberGroups.Traits(
                     candidate: .init(registration, condition, configuration.defaults, in: configuration.localities),
-                    isPortlessPod: registration.isPortlessPod,
+                    records: RecordKinds(of: registration),
                     isPlain: !registration.host.isName && registration.group.isEmpty && member.depth == depth + 1)
                 groups.insert(member, at: found.name.number, traits)
             }
@@ -153,7 +185,7 @@ extension MemberGroups.Group {
     fileprivate func candidate(for type: RRType) -> InstanceSelection.Candidate {
         var candidate: InstanceSelection.Candidate = traits.candidate
         candidate.count = members.count
-        candidate.hasRecords = type != .srv || !traits.isPortlessPod
+        candidate.hasRecords = type != .srv || traits.records.contains(.srv)
         return candidate
     }
 }

@@ -119,9 +119,10 @@ struct QueryWildcards {
             return
         }
         // `*.SERVICE` means the instances of the service, even if a tag has the same name. A policy also needs to see
-        // them as one set.
+        // them as one set, and so does a sample.
         if descent.count == 1,
-            resolver.readTree(&lookup, { $0.isRestricted(node) }) || resolver.isServiceWithPolicy(node)
+            resolver.readTree(&lookup, { $0.isRestricted(node) || $0.memberCount(of: node) > ViewTree.sampleMembers })
+                || resolver.isServiceWithPolicy(node)
         {
             let depth = TreeName.labelCount(node.name)
             members += resolver.members(below: node, &lookup) { $0.depth > depth ? $0 : nil }

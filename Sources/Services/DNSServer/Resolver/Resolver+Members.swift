@@ -1,4 +1,4 @@
-import DNSWire
+package import DNSWire
 package import RegistryStore
 
 /// A registration at or below the queried name, together with its own name.
@@ -65,10 +65,14 @@ extension Resolver {
 
     /// Returns the registrations that a name resolves to (see `ViewTree.Scope`), in no particular order. Duplicates are
     /// merged, except in PTR queries.
+    ///
+    /// - Parameter types: A large set may omit the registrations that have none of these records. The default is the
+    ///   query type, and an empty set omits none.
     package func members(
-        below node: NameNode, filter: ViewTree.MemberFilter = ViewTree.MemberFilter(), _ lookup: inout Lookup
+        below node: NameNode, filter: ViewTree.MemberFilter = ViewTree.MemberFilter(), types: Set<RRType>? = nil,
+        _ lookup: inout Lookup
     ) -> [NameMember] {
-        members(below: node, filter: filter, test: MemberTest(), &lookup)
+        members(below: node, filter: filter, test: MemberTest(), types: types, &lookup)
     }
 
     /// The same for a name that returns only some of the registrations.
@@ -85,14 +89,15 @@ extension Resolver {
         withoutActuallyEscaping(choose) { choose in
             withoutActuallyEscaping(isEligible) { isEligible in
                 let test = MemberTest(id: id ?? lookup.queryName, choose: choose, isEligible: isEligible)
-                return members(below: node, filter: filter, test: test, &lookup)
+                return members(below: node, filter: filter, test: test, types: nil, &lookup)
             }
         }
     }
 
-    private func members(below node: NameNode, filter: ViewTree.MemberFilter, test: MemberTest, _ lookup: inout Lookup)
-        -> [NameMember]
-    {
+    private func members(
+        below node: NameNode, filter: ViewTree.MemberFilter, test: MemberTest, types: Set<RRType>?,
+        _ lookup: inout Lookup
+    ) -> [NameMember] {
         guard lookup.hasStepsLeft else {
             lookup.markSampled()
             return []
@@ -105,11 +110,13 @@ extension Resolver {
         if part.dependsOnOthers { lookup.depend(on: .anyChange) }
         let named: NamedService? = service(namedBy: node, lookup)
         if let named, named.policy.prefersLocal { readAbsentMembers(of: named, &lookup, choosing: test.choose) }
-        if !part.isWhole, Self.failoverTypes.contains(lookup.type), let policy = named?.policy,
-            let preferred = bestTier(below: node, policy: policy, filter: filter, test: test, &lookup)
+        if !part.isWhole,
+            let chosen = groupedMembers(
+                below: node, filter: filter, insteadOf: part.elements, policy: named?.policy, test: test,
+                queried: RecordKinds(queried: types ?? [lookup.type]), &lookup)
         {
-            lookup.notes?.find(preferred, at: node, named: view.read { $0.tree.ownName(of: node) }, of: nil)
-            return Self.collapse(preferred)
+            lookup.notes?.find(chosen, at: node, named: view.read { $0.tree.ownName(of: node) }, of: nil)
+            return lookup.type == .ptr ? chosen : Self.collapse(chosen)
         }
         if part.isLarge { lookup.markLarge() }
         if !part.isWhole { noteSample(of: node, &lookup) }

@@ -132,7 +132,7 @@ extension Resolver {
         if types == [.ptr], ReverseName.isReverse(node.name) {
             return Sections(answers: reverseNames.keyPointers(at: node, owner: owner, &lookup))
         }
-        let members = members(below: node, filter: memberFilter(at: location, types: types), &lookup)
+        let members = members(below: node, filter: memberFilter(at: location, types: types), types: types, &lookup)
         return sections(of: members, at: location, owner: owner, types: types, chain: chain, &lookup)
     }
 
