@@ -36,9 +36,9 @@ case $what in
     view)
         export REGDNS_ONLY=DNSServerTests REGDNS_VIEW_STEPS=${REGDNS_VIEW_STEPS:-100000}
         scripts/build.sh --product regdnsPackageTests "${options[@]}"
-        TEST_BUILD=.build/memory scripts/swift-test.sh view "$counts" \
-            --filter '^DNSServerTests\.(View|Plain|Zone|Epoch|NameTable|Concurrency|Synthesized|Signed|Hosts|Routing|Provided)' ||
-            status=$?
+        names='View|Plain|Zone|Epoch|NameTable|Concurrency|Synthesized|Signed|Hosts|Routing|Provided'
+        names+='|Dependency|LargeSet|SlowQuery'
+        TEST_BUILD=.build/memory scripts/swift-test.sh view "$counts" --filter "^DNSServerTests\.($names)" || status=$?
         ;;
     server)
         scripts/build.sh --product regdns "${options[@]}"
