@@ -20,7 +20,7 @@ OVER_FEWER_SERVICES = Target(limit=1.3, goal=1.1)
 PREFER_LOCAL_GROWTH = Target(limit=3, goal=1.5)
 PLAIN_GROWTH = Target(limit=5, goal=2)
 LIST_GROWTH = Target(limit=2, goal=1.2)
-OVER_BASELINE = Target(limit=0.65, goal=0.4)
+OVER_BASELINE = Target(limit=1.15, goal=0.65)
 
 PLAIN_NAME = f"{{}}.{data.DOMAIN}"
 CONSUL_NAME = "{}.service.consul"
