@@ -179,8 +179,8 @@ struct TombstoneTable: ~Copyable {
         enforceMemoryLimit()
     }
 
-    /// Fills an empty table with persisted tombstones, and frees each of those as it proceeds. A tombstone's age includes
-    /// the time that the node was down.
+    /// Fills an empty table with persisted tombstones, and frees each of those as it proceeds. A tombstone's age
+    /// includes the time that the node was down.
     ///
     /// - Parameter persisted: Each key may appear only once. In key order, they share templates and need no sorting.
     mutating func restore(_ persisted: inout [DurableTombstone], now: Moment) {

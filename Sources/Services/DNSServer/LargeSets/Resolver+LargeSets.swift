@@ -38,7 +38,7 @@ extension Resolver {
                 lookup.notes?.noteScan(of: node, total: view.read { $0.tree.memberCount(of: node) }, priority: nil)
             }
             let useful: [MemberGroups.Group] = selected.filter { $0.traits.records.serves(queried) }
-            // Two members of each other group show that the name exists, in which zones, and that it is no alias.
+            // Two members of each other group show that the name exists, its zones, and that it is not an alias.
             let others: [ArraySlice<MemberGroups.Member>] = selected.filter { !$0.traits.records.serves(queried) }
                 .prefix(ViewTree.maxUnsampledMembers).map { $0.members.prefix(2) }
             if useful.memberCount > ViewTree.sampleMembers { noteSample(of: node, &lookup) }
