@@ -25,17 +25,11 @@ import Testing
         }
         let reverse = try server.sendQuery("1.0.2.10.in-addr.arpa", .ptr, tcp: true)
         #expect(reverse.flags.contains(.truncated) && reverse.answers.count > 1_000)
+        // One read finds only some of these, so the response takes several.
+        let deep = try server.sendQuery("deep.skydns.local", .a, tcp: true)
+        #expect(!deep.flags.contains(.truncated) && Set(deep.answers.map(\.rdata)).count == 200)
         #expect(server.view.maxReadSteps > ViewTree.sampleMembers)
         #expect(server.view.maxReadSteps <= ViewTree.maxNamesPerRead)
-        // Each sample sets TC, and the next one continues after it.
-        var seen: Set<[UInt8]> = []
-        for _ in 0..<4 {
-            let answer = try server.sendQuery("deep.skydns.local", .a, tcp: true)
-            #expect(answer.flags.contains(.truncated))
-            seen.formUnion(answer.answers.map(\.rdata))
-            server.time.advance(60)
-        }
-        #expect(seen.count == 200)
     }
 
     enum Change: CaseIterable {
