@@ -57,6 +57,8 @@ package final class Server {
     @Supplied package var publishSerial: @Sendable (OwnerName) async -> Bool = { _ in true }
     /// Returns a mirror of all keys of the external etcd cluster, if clients may see them.
     @Supplied package var externalKeys: @Sendable () async throws(APIError) -> ExternalKeys? = { nil }
+    /// Returns the outages of a tenant as the store has them, without the check results that only this node has seen.
+    @Supplied package var listOutages: @Sendable (Namespace) async throws(APIError) -> [ServiceOutage] = { _ in [] }
     @Supplied package var backupSections: [StoredAPI: any BackupSection] = [:]
     @Supplied package var makeExportDetails: @Sendable () -> (any ExportDetails)? = { nil }
 

@@ -5,7 +5,7 @@ import Testing
 
 @testable import HealthChecks
 
-@Suite("Presence records in a store that denies them")
+@Suite("Presence records that a store denies, or that a node no longer needs")
 struct DeniedPresenceTests {
     private final class Counts: Sendable {
         let writes = Atomic(0)
@@ -45,5 +45,20 @@ struct DeniedPresenceTests {
         await monitor.step()
         let reported = counts.failures.load(ordering: .relaxed)
         #expect(reported == 1)
+    }
+
+    @Test("A node that no longer needs its record announces that, so its peers report no failure")
+    func withdrawal() async throws {
+        let node = try MonitorFixture(membership: .shared("n1"))
+        let membership = node.service.membership
+        var monitor = PresenceMonitor(
+            registry: node.registry, writer: node.service.writer, membership: membership,
+            clock: node.clock.registryClock, isStoreCurrent: { true }, onFailure: { _ in })
+        for isNeeded in [true, false, true] {
+            membership.setNeedsPresence(isNeeded, for: "webhooks")
+            await monitor.step()
+            let record = node.registry.entry(namespace: PresenceRecord.namespace, key: PresenceRecord.key(of: "n1"))
+            #expect(record?.storedValue == (isNeeded ? PresenceRecord.running : PresenceRecord.leaving))
+        }
     }
 }

@@ -17,6 +17,7 @@ package struct InstancesAPI: Sendable {
     private let health: HealthService?
     private let cache: ResponseCache
     let indexMemory: IndexMemory
+    let outageFinder: OutageFinder
 
     /// - Parameters:
     ///   - writer: The target of writes: the registry, or the external store that it mirrors.
@@ -29,6 +30,7 @@ package struct InstancesAPI: Sendable {
         health: HealthService? = nil, cache: ResponseCache? = nil, maxIndexBytes: Int = 4 << 20
     ) {
         indexMemory = IndexMemory(limit: maxIndexBytes, metricPrefix: "regdns_api_", of: "HTTP API")
+        outageFinder = OutageFinder(registry, indexMemory: indexMemory)
         self.registry = registry
         self.writer = writer
         registrar = InstanceRegistrar(registry: registry, writer: writer)
@@ -48,10 +50,8 @@ package struct InstancesAPI: Sendable {
         }
         add(.post, "/api/v1/instances", "Register") { invocation throws(APIError) in try await register(invocation) }
         InstanceLists(registry: registry, writer: writer, names: names, cache: cache).addRoutes(to: &routes)
-        ServicesAPI(
-            registry: registry, writer: writer, monitor: health?.downServices,
-            unhealthyServices: LazyIndex(UnhealthyServices(), of: registry, in: indexMemory)
-        ).addRoutes(to: &routes)
+        ServicesAPI(registry: registry, writer: writer, monitor: health?.downServices, finder: outageFinder)
+            .addRoutes(to: &routes)
         add(.get, "/api/v1/instances/{id}", "GetInstance") { invocation throws(APIError) in
             try await get(invocation)
         }

@@ -1,5 +1,6 @@
 import APISupport
 import Basics
+import FeatureAPI
 import HTTPServer
 import HealthChecks
 import JSON
@@ -10,7 +11,7 @@ struct ServicesAPI: Sendable {
     let registry: Registry
     let writer: any RegistryWriter
     let monitor: DownServiceMonitor?
-    let unhealthyServices: LazyIndex<UnhealthyServices>
+    let finder: OutageFinder
 
     func addRoutes(to routes: inout RouteTable<Operation>) {
         let deletion = Operation("DeleteService", access: .tenant) { invocation async throws(APIError) in
@@ -77,28 +78,9 @@ struct ServicesAPI: Sendable {
 
     // MARK: Listing
 
-    private struct Row {
-        let service: String
-        let cause: String
-        let reason: String
-        /// In Unix milliseconds, or 0 if unknown.
-        let since: Int64
-        let instanceID: String
-        let endpoint: String
-    }
-
-    /// Lists the services whose number of healthy instances is 0 in the metrics.
     private func listDown(in namespace: Namespace) async throws(APIError) -> HTTPResponse {
         try writer.checkContent(failing: "Failed to list services")
-        var rows: [Row] = registry.downServices(in: namespace).map {
-            Row(
-                service: $0.service, cause: $0.cause.rawValue, reason: $0.reason, since: $0.since,
-                instanceID: $0.instanceID, endpoint: $0.endpoint)
-        }
-        for (index, service) in try await possiblyUnhealthy(in: namespace).enumerated() {
-            if InstanceLists.shouldYield(index) { await Task.yield() }
-            if let row = unhealthy(service, in: namespace) { rows.append(row) }
-        }
+        let rows: [ServiceOutage] = try await finder.outages(in: namespace, showing: registry.localHealth.results)
         var json = JSONWriter()
         var meter = ResponseMeter()
         json.beginObject()
@@ -118,33 +100,5 @@ struct ServicesAPI: Sendable {
         json.endArray()
         json.endObject()
         return try meter.finish(.json(.ok, json))
-    }
-
-    /// Returns the services that are unhealthy in the store, and those with check results that only this node has.
-    private func possiblyUnhealthy(in namespace: Namespace) async throws(APIError) -> [String] {
-        guard var names = try await unhealthyServices.read(namespace, \.names) else {
-            return registry.serviceNames(namespace: namespace)
-        }
-        for id in (registry.localHealth.results.byInstance[namespace] ?? [:]).keys {
-            if let service = registry.entry(namespace: namespace, id: id)?.indexedService {
-                names.insert(Array(service.utf8))
-            }
-        }
-        return names.map { String(decoding: $0, as: UTF8.self) }
-    }
-
-    /// Describes a service by the instance that became unhealthy last. Returns nil if any is healthy.
-    private func unhealthy(_ service: String, in namespace: Namespace) -> Row? {
-        func failure(of entry: Entry) -> InstanceHealth? { entry.health.flatMap { $0.state.isHealthy ? nil : $0 } }
-        let entries: [Entry] = registry.localHealth.results.shown(
-            registry.instances(namespace: namespace, service: service))
-        guard !entries.contains(where: \.isHealthy),
-            let last = entries.max(by: { failure(of: $0)?.since ?? 0 < failure(of: $1)?.since ?? 0 })
-        else { return nil }
-        let health: InstanceHealth? = failure(of: last)
-        return Row(
-            service: service, cause: "unhealthy",
-            reason: "no instance is healthy (\(health?.reason ?? "status \(last.status)"))", since: health?.since ?? 0,
-            instanceID: last.indexedID ?? "", endpoint: last.endpointText)
     }
 }

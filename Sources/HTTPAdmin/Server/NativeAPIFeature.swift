@@ -32,6 +32,9 @@ package struct NativeAPIFeature: Feature {
             cache: server.responses, maxIndexBytes: server.context.memory.bytes(for: .consulResponses) / 4)
         instances.addRoutes(to: &routes)
         server.add(instances.indexMemory)
+        server.listOutages = { [finder = instances.outageFinder] namespace async throws(APIError) in
+            try await finder.outages(in: namespace, showing: LocalResults())
+        }
         let caches = CacheLifetimes(defaultTTL: server.plan.dns.ttl, clock: server.clock)
         registry.addRecorder(caches)
         server.add(caches)

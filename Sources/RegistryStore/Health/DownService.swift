@@ -57,6 +57,8 @@ package struct DownService: Hashable, Sendable {
     package let origin: String
     /// The failing check or the exit status. May be empty.
     package let detail: String
+    /// See `Entry.isOutOfService`. False in the records of 0.4.0.
+    package let wasOutOfService: Bool
     /// Lets a peer find out that the instance had been deleted. See `Registry.missesDelete`.
     package var expiredWrite: ExpiredWrite?
 
@@ -75,6 +77,7 @@ package struct DownService: Hashable, Sendable {
         let api: String? = entry.storedValue == nil ? entry.instance?.origin : nil
         origin = Self.truncated(entry.sourceOrigin?.source ?? api ?? SkyDNSMessage.etcdOrigin)
         self.detail = Self.truncated(detail ?? entry.health?.reason ?? "")
+        wasOutOfService = entry.isOutOfService
     }
 
     /// Returns nil if the entry is not a valid record.
@@ -90,6 +93,7 @@ package struct DownService: Hashable, Sendable {
         endpoint = json.text("endpoint")
         origin = json.text("origin")
         detail = json.text("detail")
+        wasOutOfService = json.member("out_of_service")?.boolValue == true
         expiredWrite = ExpiredWrite(in: json)
     }
 
@@ -106,7 +110,8 @@ package struct DownService: Hashable, Sendable {
             ("id", .string(instanceID)), ("endpoint", .string(endpoint)), ("origin", .string(origin)),
             ("detail", .string(detail)),
         ]
-        let value = JSONValue.object(fields + (expiredWrite?.fields ?? []))
+        let mark: [(String, JSONValue)] = wasOutOfService ? [("out_of_service", .bool(true))] : []
+        let value = JSONValue.object(fields + mark + (expiredWrite?.fields ?? []))
         return .put(
             namespace: namespace.with(.health), key: Self.key(of: service), value: .bytes(value.serialized().compacted),
             lease: .permanent)
@@ -126,6 +131,9 @@ package struct DownService: Hashable, Sendable {
 }
 
 extension Entry {
+    /// Whether the instance has been taken out of service on purpose: by a drain, by maintenance or by its status.
+    package var isOutOfService: Bool { health?.state == .maintenance || status == "OUT_OF_SERVICE" }
+
     /// Whether the entry holds a `DownService`.
     package var isDownRecord: Bool {
         !isService && ByteOrder.starts(key, with: DownService.keyPrefix) && namespace.kind == .health

@@ -22,6 +22,7 @@ package final class DownServiceMonitor: RegistryObserver {
     private let tracker: Mutex<DownServiceTracker>
     /// When each record was first seen beside instances, by its version.
     private let contradicted = Mutex<[Version: Int64]>([:])
+    private let lossObserver = Mutex<(@Sendable (DownService) -> Void)?>(nil)
     /// Orders `clear` after a write of the record that is in progress.
     private let writeLock = AsyncSemaphore(1)
     private let wakeups = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
@@ -70,6 +71,11 @@ package final class DownServiceMonitor: RegistryObserver {
             }
             tracker.withLock { $0.forgetLoss(at: DownServiceTracker.key(service, in: namespace)) }
         }
+    }
+
+    /// Calls `observer` a few seconds after the failure of an instance whose service has others, and so gets no record.
+    package func observeUnrecordedLosses(_ observer: @escaping @Sendable (DownService) -> Void) {
+        lossObserver.withLock { $0 = observer }
     }
 
     // MARK: Observing
@@ -172,7 +178,9 @@ package final class DownServiceMonitor: RegistryObserver {
         if isLast, !isRecorded(loss) { return true }
         // The other instances may have crashed at the same time, behind other nodes.
         let waits: Bool = !isLast && now.monotonic - loss.noticed < DownServiceTracker.replicationMilliseconds
-        if !waits { tracker.withLock { $0.forgetLoss(at: key, ifStill: loss) } }
+        if waits { return false }
+        tracker.withLock { $0.forgetLoss(at: key, ifStill: loss) }
+        if !isLast { lossObserver.withLock { $0 }?(loss.record) }
         return false
     }
 

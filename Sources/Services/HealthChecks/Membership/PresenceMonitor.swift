@@ -31,7 +31,8 @@ struct PresenceMonitor {
                 await step()
                 guard (try? await Task.sleep(for: .seconds(1))) != nil else { return }
             }
-            (reachableSince, renewedAt) = (nil, nil)
+            await withdraw()
+            reachableSince = nil
         }
     }
 
@@ -40,6 +41,11 @@ struct PresenceMonitor {
     func announceShutdown() async {
         guard isStoreCurrent(), PresenceRecord.exists(for: membership.localNode, in: registry) else { return }
         _ = await writer.failure(applying: [put(PresenceRecord.leaving)])
+    }
+
+    /// Stops renewing the record. The other nodes must not report its expiry as a failure.
+    private mutating func withdraw() async {
+        if renewedAt.take() != nil { await announceShutdown() }
     }
 
     private func put(_ value: [UInt8]) -> Intent {
@@ -53,7 +59,7 @@ struct PresenceMonitor {
         let key = PresenceRecord.key(of: membership.localNode)
         var isReachable = isStoreCurrent()
         if !membership.needsPresence {
-            renewedAt = nil
+            await withdraw()
         } else if isDenied, canSkipRecord {
             // No other node can write its record either, so a missing one does not show a failure.
             isReachable = false
