@@ -323,6 +323,13 @@ let features: [Target] = [
             "RegistryStore", "ServerRuntime", "Settings", "Logging", "NIOCore", "NIOHTTP1", "NIOPosix",
             "ServiceLifecycle", "SystemPackage",
         ]),
+    module(
+        "Features/Webhooks",
+        [
+            "APISupport", "Basics", "CommandSupport", "DNSServer", "FeatureAPI", "HTTPClient", "HTTPServer",
+            "HealthChecks", "JSON", "Metrics", "RegistryService", "RegistryStore", "ServerRuntime", "Settings", "TLS",
+            "ArgumentParser", "Logging", "NIOHTTP1", "ServiceLifecycle",
+        ]),
 ]
 
 /// From the lowest to the highest. Only the executable is above them.
@@ -346,6 +353,7 @@ let optionalFeatures: [(trait: Trait, modules: [String])] = [
     (.trait(name: "HostsFiles", description: "Hosts files and blocklists."), ["DNSHosts"]),
     (.trait(name: "Sites", description: "Exporting services to other sites, and following theirs."), ["Sites"]),
     (.trait(name: "Telemetry", description: "The query log, dnstap and traces."), ["Telemetry"]),
+    (.trait(name: "Webhooks", description: "Messages about services that are down."), ["Webhooks"]),
 ]
 
 /// Depends on every extension and feature, besides the modules that it lists.
@@ -521,8 +529,8 @@ let testTargets: [Target] = [
             "Metrics", "NodeSetup", "RESP", "RedisStore", "RegdnsTestKit", "RegistryClient", "RegistryService",
             "RegistryStore",
             "Replication", "Sites",
-            "SSDPSource", "ServerRuntime", "Settings", "Telemetry", "regdns", "ArgumentParser", "Logging", "NIOCore",
-            "NIOHTTP1", "NIOPosix", "ServiceLifecycle",
+            "SSDPSource", "ServerRuntime", "Settings", "Telemetry", "Webhooks", "regdns", "ArgumentParser", "Logging",
+            "NIOCore", "NIOHTTP1", "NIOPosix", "ServiceLifecycle",
         ]),
     tests(
         "RegistryClientTests",
@@ -540,6 +548,7 @@ let testTargets: [Target] = [
     tests("SimulationTests", ["RegdnsTestKit", "RegistryStore", "Simulation"]),
     tests("TLSTests", ["RegdnsTestKit", "TLS", "NIOCore", "NIOEmbedded", "NIOPosix"]),
     tests("TidyTests", []),
+    tests("WebhooksTests", ["DNSWire", "JSON", "RegdnsTestKit", "RegistryStore", "Webhooks", "Logging"]),
     tests("XMLTests", ["RegdnsTestKit", "XML"]),
     tests("YAMLTests", ["RegdnsTestKit", "YAML"]),
     tests("FilesTests", ["Files"]),
@@ -652,6 +661,7 @@ enum CompilerSettings {
         "Services/CommandSupport", "FeatureAPI", "Extensions/Catalog", "Extensions/Discovery", "Features/BackupAPI",
         "Features/ClientCommands", "Features/ClusterNode", "Features/ConsulSource", "Features/Dashboard",
         "Features/DockerSource", "Features/FileSource", "Features/NodeSetup", "Features/SSDPSource",
+        "Features/Webhooks",
     ]
 
     /// The development build of `make run` and `make test` is a debug build that optimizes the modules which answer DNS

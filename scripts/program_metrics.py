@@ -36,6 +36,7 @@ FOLLOWER = "--site b --peer-site a=http://{http}"
 # These features export their metrics even if their peer never responds.
 WAITING = """
     --http {http} --store redis --store-address redis://{silent} --traces http://{silent}
+    --webhook http://{silent}
     --kubernetes-dns cluster.local --kubernetes-dns-server http://{silent} --catalog-docker tcp://{silent}
     --catalog-ssdp lo --catalog-ssdp-urns rackhd --catalog-ssdp-search 0s
 """

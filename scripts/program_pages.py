@@ -31,6 +31,7 @@ METRIC_SECTIONS = {
     "health": "health check",
     "sources": "catalog ssdp",
     "sites": "site",
+    "webhooks": "webhook",
     "dns": "dns",
     "encrypted dns": "dns_tls dns_https",
     "dnssec": "dnssec zone_signature",
@@ -51,7 +52,7 @@ METRIC_SECTIONS = {
 # Labels whose values depend on the configuration or the traffic, as `label` or `metric prefix:label`. All other labels
 # have a sample for each possible value.
 OPEN_LABELS = """
-    code compiler file method namespace node operation secondary server service version zone
+    code compiler file method namespace node operation secondary server service version webhook zone
     regdns_catalog_:source regdns_credentials_end_:kind regdns_site_:peer regdns_etcd_handshakes_failed_total:event
     regdns_setting_:peer regdns_setting_:setting
 """.split()

@@ -51,6 +51,9 @@ import Persistence
 #if Telemetry
     import Telemetry
 #endif
+#if Webhooks
+    import Webhooks
+#endif
 
 /// The features of this build. Each condition is a trait in Package.swift.
 enum Features {
@@ -103,6 +106,9 @@ enum Features {
         list += [NodeSetupFeature.self, BackupFeature.self, NativeAPIFeature.self]
         #if Dashboard
             list += [DashboardFeature.self]
+        #endif
+        #if Webhooks
+            list += [WebhooksFeature.self]
         #endif
         return list
     }()

@@ -20,6 +20,7 @@ import Settings
 @testable import NodeSetup
 @testable import SSDPSource
 @testable import Sites
+@testable import Webhooks
 @testable import regdns
 
 /// Builds a route table with every API on the HTTP port.
@@ -49,6 +50,7 @@ enum AllRoutes {
         let view = DNSView(configuration: ViewConfiguration(tenant), layout: registry.layout)
         ExportAPI(site: "east", patterns: ["*"], registry: registry, view: view, logger: logger)
             .addRoutes(to: &table)
+        WebhooksAPI(node: "n", clock: clock) { [] }.addRoutes(to: &table)
         OpenAPIHandler().addRoutes(to: &table)
         ClusterAPI(control: NoCluster(), counters: counters).addRoutes(to: &table)
         EurekaAPI(

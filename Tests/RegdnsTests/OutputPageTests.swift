@@ -82,7 +82,9 @@ struct OutputPageTests {
         let own = try folder.write("own", "HfE3cCvQSkCxyvJ/0d0z3JtNHqKAqdYTLsOLJzf3m1s=\n")
         let old = try folder.write("old", "HfE3cCvQSkCxyvJ/0d0z3JtNHqKAqdYTLsOLJzf3m1s=\n")
         let new = try folder.write("new", "Ql0+ByJbJTPwOSXfMjCtgEYqV1x0s1lY9Zgk2mSxyhM=\n")
-        let server = try await ClusterNode("n1", ["--gossip-key-file", own]).server
+        let secured = try await RunningServer(["--auth", "jwt", "--jwt-secret-file", own])
+        let refusing = "http://\(secured.http)/hook"
+        let server = try await ClusterNode("n1", ["--gossip-key-file", own, "--webhook", refusing]).server
         let watch = try await RegdnsProcess(["watch", "--server", server.http])
         _ = try await watch.line(beginning: #"{"event":"ready""#)
         let broken = try folder.write(
@@ -123,7 +125,7 @@ struct OutputPageTests {
             ("delete", ["delete", "nobody"], 1), ("undefine", ["undefine", "web"], 0),
             ("kv put", ["kv", "put", "a", "1"], 0), ("kv get", ["kv", "get", "a"], 0),
             ("kv delete", ["kv", "delete", "a"], 0), ("namespaces", ["namespaces"], 0),
-            ("apply", ["apply", catalog], 0), ("history", ["history"], 0),
+            ("apply", ["apply", catalog], 0), ("history", ["history"], 0), ("webhook test", ["webhook", "test"], 1),
             ("undo", ["undo", first.text("id"), "--dry-run"], 0),
             ("keys rotate", ["keys", "rotate", "--old", old, "--new", new], 0),
         ] as [(String, [String], Int32)] {
@@ -146,7 +148,6 @@ struct OutputPageTests {
                 check(try JSONValue.parse(Array(line.utf8)), "", page[command] ?? [:], command)
             }
         }
-        let secured = try await RunningServer(["--auth", "jwt", "--jwt-secret-file", own])
         let revoked = try await secured.run("revoke", "--subject", "ci", "--output", "json").output
         check(try JSONValue.parse(Array(revoked.utf8)), "", try #require(page["revoke"]), "revoke")
         #expect(

@@ -404,7 +404,7 @@ struct TenantRoutesTests {
         #expect(
             Set(exempt.filter { !$0.hasPrefix("/api/v1/cluster/") }) == [
                 "/api/v1/status", "/api/v1/sources", "/api/v1/lookup", "/api/v1/cache", "/ui/cluster", "/ui/sources",
-                "/v1/agent/members", "/v1/agent/join/{address...}", "/v1/agent/leave",
+                "/api/v1/webhooks/test", "/v1/agent/members", "/v1/agent/join/{address...}", "/v1/agent/leave",
                 // The etcd handler makes the check itself.
                 "/v2", "/v2/{path...}", "/version", "/health",
             ])

@@ -1110,6 +1110,35 @@ paths:
                   node: {type: string}
                   name: {type: string, description: 'The flushed name, or . for all names'}
                   flushed: {type: integer, description: 'Number of cached responses that were removed'}
+  /api/v1/webhooks/test:
+    post:
+      operationId: TestWebhooks
+      tags: [operations]
+      summary: Send a test message to the webhooks
+      description: This node posts one message to each of its webhooks, and does not retry.
+      security: *for-operators
+      responses:
+        <<: *operators
+        '200':
+          description: The result for each webhook
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [node, webhooks]
+                properties:
+                  node: {type: string}
+                  webhooks:
+                    type: array
+                    items:
+                      type: object
+                      additionalProperties: false
+                      required: [origin, delivered]
+                      properties:
+                        origin: {type: string, description: 'The scheme, host and port of the URL'}
+                        delivered: {type: boolean}
+                        error: {type: string, description: Why the delivery failed}
   /api/v1/sources:
     get:
       operationId: Sources

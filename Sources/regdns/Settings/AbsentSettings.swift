@@ -43,6 +43,7 @@ enum AbsentSettings {
             "query-log", "query-log-file", "dnstap", "traces", "traces-ca", "traces-cert", "traces-key",
             "traces-service", "traces-sample",
         ],
+        "Webhooks": ["webhook", "webhook-file"],
     ]
 
     /// The variables of other programs that turn such a feature on. Those of OpenTelemetry only cause a warning,
