@@ -1,8 +1,10 @@
 """A webhook receiver on loopback."""
 
+import itertools
 import json
 import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 from servers import wait_for
@@ -71,6 +73,12 @@ def crash(node, service, headers=None):
 
 def revive(node, service):
     node.register(service, "10.0.0.2:80", lease="never")
+
+
+def together(action, nodes, services):
+    """Calls `crash` or `revive` concurrently, so that a slow disk does not spread the events over several messages."""
+    with ThreadPoolExecutor(50) as pool:
+        list(pool.map(action, itertools.cycle(nodes), services))
 
 
 def status(node):

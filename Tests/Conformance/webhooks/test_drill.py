@@ -1,6 +1,6 @@
 """Counts the messages of a gossip cluster while services and nodes fail."""
 
-from receiver import SHORT_LEASES, WebhookTest, crash, revive, status
+from receiver import SHORT_LEASES, WebhookTest, crash, revive, status, together
 from servers import wait_for
 
 QUEUED = 'regdns_webhook_queued_events{webhook="1"}'
@@ -19,8 +19,7 @@ class Drill(WebhookTest):
         self.assertEqual(receiver.next(), ["service_down web"])
 
         names = [f"app-{number}" for number in range(200)]
-        for number, name in enumerate(names):
-            crash(nodes[number % 3], name)
+        together(crash, nodes, names)
         self.assertEqual(receiver.next(), sorted(f"service_down {name}" for name in names))
 
         # The sender fails while it holds the claim for a message that the receiver has refused.
@@ -37,8 +36,7 @@ class Drill(WebhookTest):
             restart(node, nodes)
         receiver.expect_silence()
 
-        for name in [*names, "web", "db"]:
-            revive(nodes[1], name)
+        together(revive, nodes, [*names, "web", "db"])
         self.assertEqual(len(receiver.next()), 202)
         wait_for(lambda: not any(node.metric(QUEUED) for node in nodes), "all nodes know of the delivery")
 

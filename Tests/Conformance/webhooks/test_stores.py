@@ -3,7 +3,7 @@
 from concurrent.futures import ThreadPoolExecutor
 
 from memory.ballast import start_store
-from receiver import SHORT_LEASES, WebhookTest, crash, revive
+from receiver import SHORT_LEASES, WebhookTest, crash, revive, together
 
 
 class Stores(WebhookTest):
@@ -14,8 +14,7 @@ class Stores(WebhookTest):
         nodes = [self.server(*flags, "--webhook", receiver.url, node=f"n{number}") for number in range(1, 5)]
         reloaded = self.server(*flags, "--config", config, node="n5")
         names = [f"app-{number}" for number in range(100)]
-        for name in names:
-            crash(nodes[0], name)
+        together(crash, nodes, names)
         self.assertEqual(receiver.next(), sorted(f"service_down {name}" for name in names))
 
         config.write_text("ttl: 60\n")
@@ -24,8 +23,7 @@ class Stores(WebhookTest):
         nodes[3].kill()
         self.assertEqual(receiver.next(), ["node_lost n4"])
         nodes[3].start("--node", "n4")
-        for name in names:
-            revive(nodes[1], name)
+        together(revive, nodes[:2], names)
         self.assertEqual(receiver.collect(101), ["node_recovered n4", *sorted(f"service_recovered {n}" for n in names)])
         receiver.expect_silence(20)
 
