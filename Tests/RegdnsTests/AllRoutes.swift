@@ -99,7 +99,8 @@ enum AllRoutes {
         "OpenAPIHandler.swift", "EtcdTenants+HTTP.swift", "EurekaAPI.swift", "LookupAPI.swift", "OperationsAPI.swift",
         "SSDPAPI.swift", "BackupAPI.swift", "HealthAPI.swift", "PoliciesAPI.swift",
         "RecordsAPI.swift", "InstanceLists.swift", "PrometheusAPI.swift", "RevocationAPI.swift", "ServicesAPI.swift",
-        "ChangeHistory+Routes.swift", "UndoAPI.swift", "ExportAPI.swift", "ApplyAPI.swift", "InvitationAPI.swift",
+        "ChangeHistory+Routes.swift", "UndoAPI.swift", "ExportAPI.swift", "ApplyAPI.swift", "WebhooksAPI.swift",
+        "InvitationAPI.swift",
         "AdmissionAPI.swift",
     ]
 }

@@ -75,6 +75,7 @@ struct ReloadTests {
             "dnssec-key": "\(folder)/Kskydns", "dnssec-denial": "nsec3",
             "kubernetes-dns-server": "http://127.0.0.1:1", "kubernetes-dns-ttl": "30",
             "allow-skew": "true", "preservation": "on", "jwt-secret-file": "\(folder)/tsig",
+            "webhook": "http://127.0.0.1:1/a", "webhook-file": "\(folder)/webhooks",
         ]
     }
 
@@ -96,6 +97,7 @@ struct ReloadTests {
         _ = try server.folder.write("one", "$ORIGIN one.test.\n$TTL 5\n@ SOA ns me 1 2 3 4 5\n@ NS ns\n")
         _ = try await RegdnsProcess.run(["keygen", "dnssec", "--out", server.folder.path + "/Kskydns"])
         _ = try server.folder.write("tsig", "key dhcp { algorithm hmac-sha256; secret c2VjcmV0; };")
+        _ = try server.folder.write("webhooks", "http://127.0.0.1:1/b")
         var others = Self.others(server.folder.path)
         others["notify"] = server.addresses["dns"]
         // Cluster settings are rejected without gossip.
