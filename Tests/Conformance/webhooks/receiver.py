@@ -81,6 +81,12 @@ def together(action, nodes, services):
         list(pool.map(action, itertools.cycle(nodes), services))
 
 
+def wait_until_recorded(nodes):
+    """A sender that fails between a delivery and its record causes a duplicate."""
+    queued = 'regdns_webhook_queued_events{webhook="1"}'
+    wait_for(lambda: not any(node.metric(queued) for node in nodes), "all nodes know of the delivery")
+
+
 def status(node):
     return json.dumps(node.call("GET", "/api/v1/status"))
 

@@ -1,9 +1,7 @@
 """Counts the messages of a gossip cluster while services and nodes fail."""
 
-from receiver import SHORT_LEASES, WebhookTest, crash, revive, status, together
+from receiver import SHORT_LEASES, WebhookTest, crash, revive, status, together, wait_until_recorded
 from servers import wait_for
-
-QUEUED = 'regdns_webhook_queued_events{webhook="1"}'
 
 
 def restart(node, peers):
@@ -38,7 +36,7 @@ class Drill(WebhookTest):
 
         together(revive, nodes, [*names, "web", "db"])
         self.assertEqual(len(receiver.next()), 202)
-        wait_for(lambda: not any(node.metric(QUEUED) for node in nodes), "all nodes know of the delivery")
+        wait_until_recorded(nodes)
 
         # A node that starts alone has unconfirmed data.
         for node in nodes:

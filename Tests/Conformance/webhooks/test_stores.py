@@ -2,8 +2,10 @@
 
 from concurrent.futures import ThreadPoolExecutor
 
+from changes.support import down
 from memory.ballast import start_store
-from receiver import SHORT_LEASES, WebhookTest, crash, revive, together
+from receiver import SHORT_LEASES, WebhookTest, crash, revive, together, wait_until_recorded
+from servers import wait_for
 
 
 class Stores(WebhookTest):
@@ -15,7 +17,9 @@ class Stores(WebhookTest):
         reloaded = self.server(*flags, "--config", config, node="n5")
         names = [f"app-{number}" for number in range(100)]
         together(crash, nodes, names)
+        wait_for(lambda: len(down(nodes[0])) == len(names), "every service is recorded as down")
         self.assertEqual(receiver.next(), sorted(f"service_down {name}" for name in names))
+        wait_until_recorded([*nodes, reloaded])
 
         config.write_text("ttl: 60\n")
         reloaded.reload()
