@@ -113,10 +113,9 @@ let featureAPI: [Target] = [
     module(
         "FeatureAPI",
         [
-            "APISupport", "CommandSupport", "DNSClient", "DNSServer", "DNSWire", "GRPC", "HTTPServer", "HealthChecks",
-            "JSON",
-            "Metrics", "RegistryService", "RegistryStore", "ServerRuntime", "Settings", "Logging", "NIOCore",
-            "ServiceLifecycle",
+            "APISupport", "Basics", "CommandSupport", "DNSClient", "DNSServer", "DNSWire", "GRPC", "HTTPServer",
+            "HealthChecks", "JSON", "Metrics", "RegistryService", "RegistryStore", "ServerRuntime", "Settings",
+            "Logging", "NIOCore", "ServiceLifecycle",
         ])
 ]
 
@@ -324,6 +323,12 @@ let features: [Target] = [
             "ServiceLifecycle", "SystemPackage",
         ]),
     module(
+        "Features/Traffic",
+        [
+            "APISupport", "Basics", "CommandSupport", "DNSServer", "DNSWire", "FeatureAPI", "HTTPServer", "JSON",
+            "Metrics", "RegistryStore", "ServerRuntime", "Settings", "ArgumentParser", "NIOCore", "ServiceLifecycle",
+        ]),
+    module(
         "Features/Webhooks",
         [
             "APISupport", "Basics", "CommandSupport", "DNSServer", "FeatureAPI", "HTTPClient", "HTTPServer",
@@ -353,6 +358,7 @@ let optionalFeatures: [(trait: Trait, modules: [String])] = [
     (.trait(name: "HostsFiles", description: "Hosts files and blocklists."), ["DNSHosts"]),
     (.trait(name: "Sites", description: "Exporting services to other sites, and following theirs."), ["Sites"]),
     (.trait(name: "Telemetry", description: "The query log, dnstap and traces."), ["Telemetry"]),
+    (.trait(name: "Traffic", description: "The clients of services, and the top names."), ["Traffic"]),
     (.trait(name: "Webhooks", description: "Messages about services that are down."), ["Webhooks"]),
 ]
 
@@ -529,8 +535,8 @@ let testTargets: [Target] = [
             "Metrics", "NodeSetup", "RESP", "RedisStore", "RegdnsTestKit", "RegistryClient", "RegistryService",
             "RegistryStore",
             "Replication", "Sites",
-            "SSDPSource", "ServerRuntime", "Settings", "Telemetry", "Webhooks", "regdns", "ArgumentParser", "Logging",
-            "NIOCore", "NIOHTTP1", "NIOPosix", "ServiceLifecycle",
+            "SSDPSource", "ServerRuntime", "Settings", "Telemetry", "Traffic", "Webhooks", "regdns", "ArgumentParser",
+            "Logging", "NIOCore", "NIOHTTP1", "NIOPosix", "ServiceLifecycle",
         ]),
     tests(
         "RegistryClientTests",
@@ -548,6 +554,9 @@ let testTargets: [Target] = [
     tests("SimulationTests", ["RegdnsTestKit", "RegistryStore", "Simulation"]),
     tests("TLSTests", ["RegdnsTestKit", "TLS", "NIOCore", "NIOEmbedded", "NIOPosix"]),
     tests("TidyTests", []),
+    tests(
+        "TrafficTests",
+        ["APISupport", "DNSServer", "DNSWire", "HTTPServer", "JSON", "RegdnsTestKit", "RegistryStore", "Traffic"]),
     tests("WebhooksTests", ["DNSWire", "JSON", "RegdnsTestKit", "RegistryStore", "Webhooks", "Logging"]),
     tests("XMLTests", ["RegdnsTestKit", "XML"]),
     tests("YAMLTests", ["RegdnsTestKit", "YAML"]),
@@ -661,7 +670,7 @@ enum CompilerSettings {
         "Services/CommandSupport", "FeatureAPI", "Extensions/Catalog", "Extensions/Discovery", "Features/BackupAPI",
         "Features/ClientCommands", "Features/ClusterNode", "Features/ConsulSource", "Features/Dashboard",
         "Features/DockerSource", "Features/FileSource", "Features/NodeSetup", "Features/SSDPSource",
-        "Features/Webhooks",
+        "Features/Traffic", "Features/Webhooks",
     ]
 
     /// The development build of `make run` and `make test` is a debug build that optimizes the modules which answer DNS

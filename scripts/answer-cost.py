@@ -11,8 +11,8 @@ from pathlib import Path
 
 # The most instructions for one answer, from the received octets to the finished message, by kind of question.
 BARS = {
-    "A": 800, "A, EDNS": 800, "SRV": 950, "SRV, EDNS": 950, "missing name, EDNS": 1500, "50 members, EDNS": 6500,
-    "forwarded before, EDNS": 1800, "A, cookie": 1700,
+    "A": 880, "A, EDNS": 880, "SRV": 1030, "SRV, EDNS": 1030, "missing name, EDNS": 1500, "50 members, EDNS": 6500,
+    "forwarded before, EDNS": 1800, "A, cookie": 1780,
 }
 # Each of these services is measured without and then with a routing policy, which may multiply its count by POLICY_RATIO.
 POLICY_CASES = ("2 weighted", "50 weighted", "3 of 4", "3 of 4 weighted", "40 of 50 weighted", "3 of 4 SRV",

@@ -3,7 +3,7 @@
 # as $CONFIGURATION and $INCREMENTAL select). Suites: skydns, amalgam8, amalgam8-clients, openapi, redis, eureka, consul,
 # docker, kubernetes, malformed, compliance, etcd, cluster, crash, health, resolver, authoritative, released, dashboard,
 # monitoring, xdp, lab, manual, archive, credentials, backup, integrations, membership, outages, changes,
-# locality, sites, routing, apply, setup and webhooks.
+# locality, sites, routing, apply, setup, webhooks and clients.
 # Others run only when named: images, container and engine, which start a Docker engine; ssdp, which needs root; peers,
 # which needs conda; small, which needs its own build; and limits and memory, which are slow.
 # SUITE/test_a,test_b selects files of a suite that uses unittest, and released/data or released/calls a part of `released`.
@@ -17,7 +17,7 @@ suites=("$@")
 [ ${#suites[@]} -gt 0 ] ||
     suites=(skydns amalgam8 amalgam8-clients openapi redis eureka consul docker kubernetes malformed compliance etcd
         cluster crash health resolver authoritative released dashboard monitoring xdp lab manual archive credentials
-        backup integrations membership outages changes locality sites routing apply setup webhooks)
+        backup integrations membership outages changes locality sites routing apply setup webhooks clients)
 python=$PWD/.venv/bin/python
 cases=$PWD/Tests/Conformance
 work=$(mktemp -d)
@@ -462,6 +462,12 @@ run_setup() { unittests setup 2400; }
 
 # Messages about outages. The tests wait for real delays, so all files run concurrently.
 run_webhooks() { unittests webhooks 900 TEST_JOBS=6; }
+
+# The clients of services, and the top names.
+run_clients() {
+    scripts/install-packages.sh dnsperf redis-server || { failed=$((failed + 1)) && return; }
+    unittests clients 900
+}
 
 # The limits of docs/reference/limits.md and Tests/LIMITS.md that a real server can reach, including its timeouts.
 run_limits() { unittests limits 1800; }

@@ -31,6 +31,7 @@ METRIC_SECTIONS = {
     "health": "health check",
     "sources": "catalog ssdp",
     "sites": "site",
+    "traffic": "traffic",
     "webhooks": "webhook",
     "dns": "dns",
     "encrypted dns": "dns_tls dns_https",

@@ -34,7 +34,7 @@ list_stages() {
     "$1" store 15 "${with_tests[@]}" env REGDNS_EFFORT=30 scripts/swift-test.sh store "$counts" --filter "$store_tests"
     "$1" conformance 25 env REGDNS_LONG_MEMBERS=1 ROUTING_SERVICES=512 "${with_releases[@]}" "${suites[@]}" \
         etcd cluster health authoritative dashboard limits backup integrations credentials changes locality sites \
-        routing apply setup webhooks
+        routing apply setup webhooks clients
     "$1" lab 15 env LAB_NODES=5 LAB_SECONDS=600 LAB_LEASE=10 "${suites[@]}" lab
     "$1" engines 30 env ENGINE_CYCLES=200 "${suites[@]}" engine images container ssdp
     "$1" cost 10 scripts/answer-cost.sh "$counts"

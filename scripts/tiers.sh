@@ -29,6 +29,7 @@ slow_files=(
     health/test_{cluster,commands,confirmation,full_node,holders,lagging_node,members,negative_ttl}
     health/test_{restore,returning_node,run,skewed_witnesses,stores,upgrade}
     integrations/test_{scoped_upgrade,upgrade}
+    clients/test_floods
     locality/test_upgrade
     setup/test_node_drills
     sites/test_upgrade
@@ -67,12 +68,12 @@ quick_lanes=(
     'skydns amalgam8 compliance routing changes/test_concurrent_edits'
 )
 quick_lanes[0]+=' apply/test_api,test_files,test_idempotence,test_output,test_ownership,test_validation'
-quick_lanes[1]+=' setup/test_first_cluster webhooks/test_settings'
+quick_lanes[1]+=' setup/test_first_cluster webhooks/test_settings clients/test_node'
 more_lanes=(
     "malformed manual $(files_of health) monitoring kubernetes amalgam8-clients $(files_of authoritative) outages"
     "openapi redis eureka consul resolver crash docker credentials $(files_of integrations) $(files_of backup)"
 )
-more_lanes[0]+=" $(files_of locality) $(files_of webhooks webhooks/test_settings)"
+more_lanes[0]+=" $(files_of locality) $(files_of webhooks webhooks/test_settings) $(files_of clients clients/test_node)"
 more_lanes[0]+=" $(files_of apply apply/test_{api,files,idempotence,output,ownership,validation})"
 more_lanes[1]+=" membership $(files_of changes changes/test_{concurrent_edits,instance_properties})"
 more_lanes[1]+=" $(files_of sites sites/test_failover) $(files_of setup setup/test_first_cluster)"

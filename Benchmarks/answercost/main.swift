@@ -41,10 +41,13 @@ func answer(_ queries: Queries, _ engine: EngineBox, _ out: RawBlock, now: Int64
         }
         engine.value.lookAhead(AnswerEngine.slots)
         for slot in 0..<AnswerEngine.slots {
-            bytes += unsafe engine.value.answerPrepared(
-                slot, batch + slot * Queries.stride, length: queries.lengths[first + slot],
-                out: out.pointer(at: 0, count: 4096), capacity: 4096, transport: .udp, client: client
+            let (query, response) = unsafe (batch + slot * Queries.stride, out.pointer(at: 0, count: 4096))
+            let length = unsafe engine.value.answerPrepared(
+                slot, query, length: queries.lengths[first + slot], out: response, capacity: 4096, transport: .udp,
+                client: client
             ).length
+            unsafe engine.countLookup(slot, query: query, response: UnsafeRawBufferPointer(start: response, count: length), client: client)
+            bytes += length
         }
         engine.value.leave()
         engine.flush(to: totals)
@@ -120,7 +123,8 @@ guard
         view: view, deadlines: registry.deadlines, stubs: stubs, forwardCache: forwardCache, udpSizes: UDPSizes(),
         version: "cost")
 else { fatalError("no free reader slot") }
-let engine = EngineBox(value)
+let lookups = LookupFilter(slotCount: 8_192, ringBytes: 1 << 18, countsExternalNames: false, seed: 7)
+let engine = EngineBox(value, lookups: lookups)
 let out = unsafe RawBlock.allocate(8192)
 
 func name(_ number: Int) -> String {
@@ -160,7 +164,12 @@ for (position, (kind, queries)) in kinds.enumerated() {
     if position == firstSignedKind {
         view.use(signer: ConstantSigner(signedZones: SignedZones(apexRecords: [domain: []])))
     }
-    // Warm up: the first pass composes and caches the responses.
+    // Warm up: the first pass composes and caches the responses. The lookup filter admits only some of a client's
+    // names per second, so it needs several.
+    for pass in 0..<8 {
+        _ = unsafe answer(queries, engine, out, now: now + (pass.isMultiple(of: 2) ? 1_024 : 0))
+        lookups.takeReports { _, _ in }
+    }
     let bytes = unsafe answer(queries, engine, out, now: now)
     guard unsafe bytes == measure(queries, engine, out, now: now) else {
         fatalError("the same queries got different responses")

@@ -14,6 +14,9 @@ package struct ClusterPeer: Sendable {
     /// Sends a request to the handler that the peer has passed to `Cluster.serve`. It fails within seconds.
     package let send: Send
 
+    /// The reason for a failure if the peer serves no such topic.
+    package static func reasonWithoutHandler(for topic: String) -> String { "its \(topic) is off" }
+
     package init(name: String, origin: String? = nil, send: @escaping Send) {
         self.name = name
         self.origin = origin

@@ -27,9 +27,10 @@ package final class QueryRate: Service, ServerPart {
 
     /// The maximum number of points in `history`.
     package static let historyPoints: Int = 150
+    /// The time that a full `history` spans.
+    package static let historySeconds: Int = historyPoints * step
 
     private let dns: DNSServerService
-    private let historySeconds: Int = QueryRate.historyPoints * QueryRate.step
     /// One sample per second, oldest first.
     private let samples = Mutex<[Sample]>([])
 
@@ -47,7 +48,7 @@ package final class QueryRate: Service, ServerPart {
         let sample = Sample(queries: total, answers: dns.latency.local.answers)
         samples.withLock { samples in
             samples.append(sample)
-            if samples.count > historySeconds + Self.window { samples.removeFirst() }
+            if samples.count > Self.historySeconds + Self.window { samples.removeFirst() }
         }
     }
 
@@ -63,7 +64,7 @@ package final class QueryRate: Service, ServerPart {
     /// The last few minutes of traffic, for the dashboard's charts.
     package var history: [Traffic] {
         let samples = samples.withLock { $0 }
-        let first = max(0, samples.count - historySeconds)
+        let first = max(0, samples.count - Self.historySeconds)
         // Count back from the newest sample, so that it is always the last point.
         return (first..<samples.count).filter { (samples.count - 1 - $0) % Self.step == 0 }.map {
             Self.traffic(samples, at: $0)

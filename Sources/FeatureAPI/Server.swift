@@ -28,6 +28,8 @@ package final class Server {
     @Supplied package var forwarding: (any ForwardingProvider)?
     /// The observers of every query from a client.
     @Supplied package var queryTaps: [QueryRecorderFactory] = []
+    /// Nil unless a feature counts the lookups of each client.
+    @Supplied package var lookupFilters: LookupFilterFactory?
     /// The observers of every query to an upstream.
     @Supplied package var forwarderTaps: [QueryRecorderFactory] = []
     /// The domains whose names come from features, usually each a `ProvidedDomain`. See `Feature.domain`.
@@ -146,6 +148,8 @@ package struct HTTPExtensions {
     @Supplied package var interceptors: [(any HTTPResponder) -> any HTTPResponder] = []
     @Supplied package var hangReport: HangReport = HangReport()
     @Supplied package var tracer: (any RequestTracer)?
+    @Supplied package var serviceReads: (any ServiceReadObserver)?
+    @Supplied package var resolveServiceAlias: ServiceRead.AliasResolver = { _, _ in [] }
     /// Shared by all HTTP listeners.
     package let counters: HTTPCounters = HTTPCounters()
 }

@@ -1,7 +1,7 @@
 import APISupport
 import DNSClient
 import DNSServer
-import DNSWire
+package import DNSWire
 import HealthChecks
 import NIOCore
 import RegistryService
@@ -28,7 +28,7 @@ extension ServerPlan {
     ///
     /// The machine's other interfaces do not count, because they can have addresses that it shares with other machines.
     /// Loopback counts only if the node has no better address.
-    var ownAddresses: [IPAddress] {
+    package var ownAddresses: [IPAddress] {
         let others: [String] =
             [sourceAddress] + [gossipAddress].compactMap(\.self) + hostAddresses
             + (http.endpoints + dns.listen).map(\.host).filter { !ContainerBridges.contain($0) }

@@ -45,6 +45,8 @@ package struct ServerPlan: Sendable {
     @Supplied package var dataDirectory: String?
     /// Whether the history is on. It uses the data directory, and `MemoryPlan.changeHistoryBytes`.
     @Supplied package var hasHistory: Bool = false
+    /// Whether lookups are counted, which uses `MemoryPlan.trafficBytes`.
+    @Supplied package var hasTrafficStats: Bool = false
     /// Reads the settings that the nodes of an external store share.
     @Supplied package var storedSettings: StoredSettingsReader?
     @Supplied package var isForwardingOff: Bool = true
@@ -92,7 +94,9 @@ package struct ServerPlan: Sendable {
 
     /// The division of the memory limit among the features that are on.
     package var memory: MemoryPlan {
-        MemoryPlan(limit: runtime.memoryLimit.bytes, unused: unusedMemory, copies: registryCopies)
+        MemoryPlan(
+            limit: runtime.memoryLimit.bytes, unused: unusedMemory, copies: registryCopies,
+            hasTrafficStats: hasTrafficStats)
     }
 }
 

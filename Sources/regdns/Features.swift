@@ -51,6 +51,9 @@ import Persistence
 #if Telemetry
     import Telemetry
 #endif
+#if Traffic
+    import Traffic
+#endif
 #if Webhooks
     import Webhooks
 #endif
@@ -104,6 +107,9 @@ enum Features {
             list += [EurekaFeature.self]
         #endif
         list += [NodeSetupFeature.self, BackupFeature.self, NativeAPIFeature.self]
+        #if Traffic
+            list += [TrafficFeature.self]
+        #endif
         #if Dashboard
             list += [DashboardFeature.self]
         #endif

@@ -33,7 +33,9 @@ struct RegdnsCommand: AsyncParsableCommand {
     ]
 
     /// The subcommands of optional features, which a build without the feature rejects by name instead of as unknown.
-    private static let traitOfSubcommand: [String: String] = ["kv": "Consul", "webhook": "Webhooks"]
+    private static let traitOfSubcommand: [String: String] = [
+        "kv": "Consul", "clients": "Traffic", "webhook": "Webhooks",
+    ]
 
     /// The subcommands of the executable, followed by those of the features.
     private static var groups: [CommandGroup] {

@@ -20,6 +20,7 @@ import Settings
 @testable import NodeSetup
 @testable import SSDPSource
 @testable import Sites
+@testable import Traffic
 @testable import Webhooks
 @testable import regdns
 
@@ -51,6 +52,10 @@ enum AllRoutes {
         ExportAPI(site: "east", patterns: ["*"], registry: registry, view: view, logger: logger)
             .addRoutes(to: &table)
         WebhooksAPI(node: "n", clock: clock) { [] }.addRoutes(to: &table)
+        let recorder = TrafficRecorder(
+            registry: registry, budget: TrafficBudget(bytes: 1 << 20, filters: 1), recordsExternalNames: false,
+            clock: clock)
+        TrafficAPI(reporter: NodeReporter(recorder: recorder, ownAddresses: [])) { [] }.addRoutes(to: &table)
         OpenAPIHandler().addRoutes(to: &table)
         ClusterAPI(control: NoCluster(), counters: counters).addRoutes(to: &table)
         EurekaAPI(
@@ -100,7 +105,6 @@ enum AllRoutes {
         "SSDPAPI.swift", "BackupAPI.swift", "HealthAPI.swift", "PoliciesAPI.swift",
         "RecordsAPI.swift", "InstanceLists.swift", "PrometheusAPI.swift", "RevocationAPI.swift", "ServicesAPI.swift",
         "ChangeHistory+Routes.swift", "UndoAPI.swift", "ExportAPI.swift", "ApplyAPI.swift", "WebhooksAPI.swift",
-        "InvitationAPI.swift",
-        "AdmissionAPI.swift",
+        "InvitationAPI.swift", "AdmissionAPI.swift", "TrafficAPI.swift",
     ]
 }

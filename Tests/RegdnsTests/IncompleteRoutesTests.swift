@@ -116,7 +116,8 @@ struct IncompleteRoutesTests {
     private static let unrestrictedReads = [
         "/ui/", "/v1/agent/", "/v1/status/", "/v1/operator/", "/v1/catalog/datacenters", "/v1/catalog/nodes",
         "/v1/coordinate/", "/api/v1/policies/", "/api/v1/definitions/", "/api/v1/down-services", "/api/v1/history",
-        "/api/v1/events", "/api/v1/skipped", "/v1/health/state/any", "/v1/session/info/", "/health",
+        "/api/v1/events", "/api/v1/traffic", "/api/v1/services/web/clients", "/api/v1/skipped", "/v1/health/state/any",
+        "/v1/session/info/", "/health",
     ]
 
     @Test(

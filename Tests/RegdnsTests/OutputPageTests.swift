@@ -126,6 +126,7 @@ struct OutputPageTests {
             ("kv put", ["kv", "put", "a", "1"], 0), ("kv get", ["kv", "get", "a"], 0),
             ("kv delete", ["kv", "delete", "a"], 0), ("namespaces", ["namespaces"], 0),
             ("apply", ["apply", catalog], 0), ("history", ["history"], 0), ("webhook test", ["webhook", "test"], 1),
+            ("clients", ["clients", "web"], 0),
             ("undo", ["undo", first.text("id"), "--dry-run"], 0),
             ("keys rotate", ["keys", "rotate", "--old", old, "--new", new], 0),
         ] as [(String, [String], Int32)] {

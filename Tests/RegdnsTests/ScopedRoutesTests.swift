@@ -89,7 +89,7 @@ struct ScopedRoutesTests {
             Events ListSkipped Lookup ListRecords ReportCheck DrainInstance UndrainInstance ListDrains ListDefinitions
             GetDefinition Define Undefine ListPolicies GetPolicy SetPolicy DeletePolicy Export Import Backup Restore
             Dashboard ListPrometheusTargets Patch DeleteService ListDownServices ListHistory Undo
-            BeginHistoryEntry
+            BeginHistoryEntry ListServiceClients GetTraffic
             """
         let consul = """
             AgentServices AgentChecks AgentService AgentRegister AgentDeregister AgentMaintenance AgentRegisterCheck

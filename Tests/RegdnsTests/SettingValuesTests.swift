@@ -66,7 +66,7 @@ struct SettingValuesTests {
             catalog-consul catalog-consul-ca catalog-consul-cert catalog-consul-key catalog-consul-token-file
             catalog-ssdp-urns catalog-ssdp-search sync gossip-profile gossip-dialect consul-domain consul-datacenter
             consul-only-passing
-            consul-config-dir consul-node-meta webhook webhook-file
+            consul-config-dir consul-node-meta traffic-stats webhook webhook-file
             site export peer-site peer-site-token-file peer-site-ca peer-site-cert peer-site-key peer-site-max-stale
             trusted-proxies insecure log-level log-format lame-duck cluster-name min-peers allow-skew preservation
             gossip-epoch etcd-advertise etcd-compare join-timeout cluster-size udp-size udp-size-local

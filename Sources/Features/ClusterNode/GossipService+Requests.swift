@@ -30,7 +30,7 @@ extension GossipService {
         do {
             return try await replication.sync
                 .request(topic, request, from: member.address, timeout: Self.requestTimeout)
-                .map { .response($0) } ?? .failure("its \(topic) is off")
+                .map { .response($0) } ?? .failure(ClusterPeer.reasonWithoutHandler(for: topic))
         } catch {
             return .failure("it does not respond")
         }

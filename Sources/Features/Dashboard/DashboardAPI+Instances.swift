@@ -1,6 +1,7 @@
 import APISupport
 import DNSServer
 import HTTPServer
+import JSON
 import RegistryStore
 
 /// The pages that list instances.
@@ -13,12 +14,16 @@ extension DashboardAPI {
         let state: PolicyState? = policy.flatMap { served?.state(of: $0, service: name, in: namespace, registry) }
         let zones: ZoneGroups? = served.flatMap { ZoneGroups(entries, policy: policy, $0) }
         let address = ListAddress(.service, [("name", name), ("ns", pageRequest.namespaceParameter(namespace))])
+        // This and the history both wait for the peers.
+        async let clients: JSONValue? = try? api.document(
+            "/api/v1/services/\(URLText.encodePathSegment(name))/clients?limit=\(ClientList.rows)", in: namespace)
         let content = ServicePage(
             pageRequest: pageRequest, service: name, names: names, policy: policy,
             routing: routing, policyState: state ?? PolicyState(),
             loss: registry.downService(name, in: namespace),
             table: try await table(of: entries, at: address, pageRequest, service: (routing, names), zones: zones),
-            changes: try await changeList([("service_name", name), ("limit", "10")], in: namespace, pageRequest))
+            changes: try await changeList([("service_name", name), ("limit", "10")], in: namespace, pageRequest),
+            clients: await clients.map { ClientList(pageRequest: pageRequest, service: name, report: $0) })
         return await page(pageRequest, name, .services, service: name).render { content.write(into: &$0) }
     }
 

@@ -19,7 +19,7 @@ package struct DashboardAPI: Sendable {
     /// The pages that are open to scoped tokens (see `Operation.ScopedTokens`).
     private static let scopedPages: Set<Link.Destination> = [
         .services, .service, .instance, .instances, .hosts, .host, .drains, .keys, .key, .records, .changes, .resolve,
-        .cluster, .sources, .events, .register, .change, .undo,
+        .cluster, .sources, .events, .register, .change, .undo, .traffic,
     ]
 
     let registry: Registry
@@ -145,6 +145,7 @@ package struct DashboardAPI: Sendable {
         add(.get, .undo) { pageRequest throws(APIError) in try await undoConfirmation(pageRequest) }
         add(.post, .undo) { pageRequest throws(APIError) in try await undo(pageRequest) }
         add(.get, .resolve) { pageRequest throws(APIError) in await resolve(pageRequest) }
+        add(.get, .traffic) { pageRequest in await trafficPage(pageRequest) }
         add(.get, .cluster) { pageRequest throws(APIError) in try await cluster(pageRequest) }
         add(.get, .sources) { pageRequest throws(APIError) in try await sources(pageRequest) }
         add(.get, .events) { pageRequest throws(APIError) in try await events(pageRequest) }
@@ -240,6 +241,16 @@ package struct DashboardAPI: Sendable {
         try requireServerAccess(pageRequest)
         let content = SourcesPage(sources: try await api.document("/api/v1/sources").elements("sources"))
         return await page(pageRequest, "Sources", .sources).render { content.write(into: &$0) }
+    }
+
+    private func trafficPage(_ pageRequest: PageRequest) async -> HTTPResponse {
+        let target: String = "/api/v1/traffic" + Link(.traffic, ["ns": pageRequest.selectedNamespace]).query
+        let response: HTTPResponse? = try? await api.send(
+            .get, target, in: pageRequest.namespace, visibility: pageRequest.visibility)
+        let content = TrafficPage(
+            pageRequest: pageRequest, report: response.flatMap { try? JSONValue.parse($0.bytes) },
+            samples: pageRequest.canSeeServerData ? traffic() : nil)
+        return await page(pageRequest, "Traffic", .traffic).render { content.write(into: &$0) }
     }
 
     private func resolve(_ pageRequest: PageRequest) async -> HTTPResponse {

@@ -68,6 +68,10 @@ package struct EurekaAPI: Sendable {
             if mount.dialect == .netflix { addNetflixRoutes(mount, to: &routes) }
         }
         routes.declare("EurekaGetInstance", "EurekaFindInstance", reading: .oneEntry())
+        // The name is the last parameter, which in one mount follows the token.
+        let name: Operation.ReadService = { $0.parameters[$0.parameters[1].isEmpty ? 0 : 1] }
+        routes.declare("EurekaGetApplication", readingService: name)
+        routes.declare("EurekaListVIP", "EurekaListSecureVIP", readingService: name, isAlias: true)
         routes.declare("EurekaRegister", registering: .lastPathSegment)
     }
 

@@ -21,6 +21,8 @@ package struct EurekaFeature: Feature {
         api.addRoutes(to: &server.http.routes)
         server.http.scopeRules.append(api)
         server.http.statusEditors.append(api)
+        server.http.resolveServiceAlias = { [vips = api.vips] in vips.holders(of: [$0], in: $1).joined().map(\.service)
+        }
         server.add(EurekaPart(api: api))
         server.add(VIPMonitor(api.vips, writer: services.writer), .writers)
         server.addSweeper(of: api.vips.sweptKind, services)

@@ -22,7 +22,7 @@ enum CopiedSettings {
         "store-address", "store-ca", "store-cert", "store-key", "store-user", "store-password-file",
         "store-sentinel-user", "store-sentinel-password-file", "join-dns", "cluster-size", "gossip-profile",
         "allow-skew", "preservation", "export", "peer-site", "peer-site-token-file", "peer-site-ca", "peer-site-cert",
-        "peer-site-key", "peer-site-max-stale", "webhook", "webhook-file",
+        "peer-site-key", "peer-site-max-stale", "traffic-stats", "webhook", "webhook-file",
     ]
 
     /// A joining node receives the keys that are in use instead of these settings.

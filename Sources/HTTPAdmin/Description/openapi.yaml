@@ -309,6 +309,39 @@ paths:
                   was_down: {type: boolean, description: 'Whether the service had lost its last instance'}
         '404': {$ref: '#/components/responses/NotFound'}
         '409': {$ref: '#/components/responses/Conflict'}
+  /api/v1/services/{name}/clients:
+    get:
+      operationId: ListServiceClients
+      tags: [services]
+      summary: List who has looked a service up in the last day
+      description: >-
+        Covers DNS queries and HTTP reads of the service, which need not exist. An empty list does not prove that the
+        service has no clients, because clients can cache its addresses.
+      parameters:
+        - {name: name, in: path, required: true, description: 'Service name', schema: {type: string, minLength: 1}, example: web}
+        - {name: limit, in: query, description: 'The most clients; the default is 10000', schema: {type: integer, minimum: 1, maximum: 10000}}
+      responses:
+        <<: *tenant
+        '200':
+          description: The clients, with the most recent first
+          content: {application/json: {schema: {$ref: '#/components/schemas/ClientReport'}}}
+        '501': {$ref: '#/components/responses/NoTraffic'}
+  /api/v1/traffic:
+    get:
+      operationId: GetTraffic
+      tags: [lookup]
+      summary: List the most frequent DNS names and clients, and the missing names
+      description: >-
+        A token sees the lookups of its own namespace. The operator token sees those of all namespaces and of names
+        outside their domains, unless it selects one namespace with the parameter ns.
+      parameters:
+        - {name: limit, in: query, description: 'The length of each list; the default is 20', schema: {type: integer, minimum: 1, maximum: 100}}
+      responses:
+        <<: *tenant
+        '200':
+          description: The lists, with the highest rate first
+          content: {application/json: {schema: {$ref: '#/components/schemas/TrafficReport'}}}
+        '501': {$ref: '#/components/responses/NoTraffic'}
   /api/v1/down-services:
     get:
       operationId: ListDownServices
@@ -1572,6 +1605,7 @@ components:
     Conflict: {<<: *error, description: 'The entry is managed by another API or by a source, or was modified concurrently'}
     Taken: {<<: *error, description: 'The request has replace set to false, and another service or endpoint has the ID; detail names it'}
     NoHistory: {<<: *error, description: 'The server runs with --history-size off'}
+    NoTraffic: {<<: *error, description: 'The server runs with --traffic-stats off'}
     NoSite: {<<: *error, description: 'The node runs without --site'}
     NoRoomInHistory: {<<: *error, description: 'The history could not hold such an entry'}
     NotUndone: {<<: *error, description: 'Something has changed since, or the entry cannot be undone'}
@@ -1626,6 +1660,94 @@ components:
         ttl_answer: &ttl-answer {type: [integer, 'null'], minimum: 0, maximum: 2147483647, description: 'DNS TTL in seconds; 0 selects the server default'}
         checks: &checks {type: [array, 'null'], maxItems: 16, items: {$ref: '#/components/schemas/Check'}, description: 'Health checks. The instance resolves only after each has passed'}
       example: {service_name: web, endpoint: {type: http, value: '10.0.0.7:8001'}, ttl: 60}
+    ClientReport:
+      type: object
+      additionalProperties: false
+      required: [service_name, registered, clients, truncated, scope, observed_since, nodes, unavailable, warnings]
+      properties:
+        <<: &coverage
+          scope: {type: string, enum: [cluster, node], description: 'With etcd or Redis, a node reports only its own lookups'}
+          observed_since: {type: string, format: date-time, description: 'The time since which all nodes have observed, at most a day ago'}
+          nodes:
+            type: array
+            description: The nodes that have reported
+            items:
+              type: object
+              additionalProperties: false
+              required: [node, started_at]
+              properties:
+                node: {type: string}
+                started_at: {type: string, format: date-time}
+                evicted_at: {type: string, format: date-time, description: 'When it last evicted a client of the service'}
+                dropped_at: {type: string, format: date-time, description: 'When it last failed to record a lookup'}
+          unavailable:
+            type: array
+            description: The nodes that could not be asked
+            items:
+              type: object
+              additionalProperties: false
+              required: [node, reason]
+              properties: {node: {type: string}, reason: {type: string}}
+          warnings: {type: array, items: {type: string}, description: 'Why clients may be missing'}
+        service_name: {type: string}
+        registered: {type: boolean, description: 'Whether the service has instances now'}
+        truncated: {type: boolean, description: 'Whether older clients were omitted'}
+        clients:
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [address, services, rate_per_second, lookups, last_seen, via, watching, shared, hides_clients]
+            properties:
+              <<: &client-row
+                <<: &usage
+                  rate_per_second: {type: number, description: 'The average over roughly the last ten minutes'}
+                  lookups: {type: integer, description: 'The total, which is an estimate if lookups were dropped'}
+                  last_seen: {type: string, format: date-time}
+                address: {type: string}
+                node: {type: string, description: 'For 127.0.0.1 and ::1, the node on whose machine the client runs'}
+                services: {type: array, items: {type: string}, description: 'The services that are registered at the address now'}
+              subject: {type: string, description: 'The subject of the token'}
+              via: {type: array, items: {type: string, enum: [dns, http]}}
+              watching: {type: boolean, description: 'Whether the client has an open watch or blocking query'}
+              shared: {type: boolean, description: 'Whether the address has several services'}
+              hides_clients: {type: boolean, description: 'Whether the address is probably a resolver or a proxy'}
+    TrafficReport:
+      type: object
+      additionalProperties: false
+      required: [names, missing_names, clients, series, scope, observed_since, nodes, unavailable, warnings]
+      properties:
+        <<: *coverage
+        names: {type: array, items: {$ref: '#/components/schemas/TrafficName'}}
+        missing_names: {type: array, items: {$ref: '#/components/schemas/TrafficName'}, description: 'Our own names that got NXDOMAIN, without search-list misses'}
+        clients:
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [address, services, rate_per_second, lookups, last_seen]
+            properties: *client-row
+        series:
+          type: object
+          description: The number of lookups in each interval of the last ten minutes, oldest first
+          additionalProperties: false
+          required: [end, step_seconds, own, missing, search_list_miss, external]
+          properties:
+            end: {type: string, format: date-time}
+            step_seconds: {type: integer}
+            own: {type: array, items: {type: integer}}
+            missing: {type: array, items: {type: integer}}
+            search_list_miss: {type: array, items: {type: integer}}
+            external: {type: array, items: {type: integer}, description: 'Forwarded and blocked names, with --traffic-stats all'}
+    TrafficName:
+      type: object
+      additionalProperties: false
+      required: [name, kind, rate_per_second, lookups, last_seen]
+      properties:
+        <<: *usage
+        name: {type: string}
+        kind: {type: string, enum: [own, missing, search_list_miss, external, blocked]}
+        namespace: {type: string, description: 'Absent for a name outside all domains'}
     HistoryPage:
       type: object
       additionalProperties: false

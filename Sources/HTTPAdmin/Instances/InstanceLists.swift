@@ -34,11 +34,18 @@ struct InstanceLists: Sendable {
         add("/api/v1/instances", "ListInstances", failing: "Failed to list instances", instances)
         add("/api/v1/services", "ListServices", failing: "Failed to list services", services)
         add("/api/v1/services/{name}", "ListServiceInstances", failing: Self.serviceFailure, service)
+        routes.declare("ListInstances", readingService: Self.queriedService)
+        routes.declare("ListServiceInstances", readingService: { $0.parameters[0] })
         // The CLI selects a server for a backup, a restore or an undo with this request.
         routes.declare(readsBeforeWrites: "ListServiceInstances") { $0.target == "/api/v1/services/-" }
     }
 
     private static let serviceFailure: String = "Failed to enumerate service names"
+
+    /// Returns the `service_name` parameter of a request.
+    static func queriedService(_ invocation: Invocation) -> String? {
+        invocation.call.query.flatMap(URLText.queryItems)?.last { $0.name == "service_name" }?.value
+    }
 
     private static func key(of invocation: Invocation) -> ResponseKey {
         ResponseKey([invocation.call.target], of: invocation.call, in: invocation.namespace)

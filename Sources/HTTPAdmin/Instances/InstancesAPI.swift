@@ -71,6 +71,7 @@ package struct InstancesAPI: Sendable {
             try await heartbeats.handle(invocation)
         }
         add(.get, "/api/v1/events", "Events") { invocation throws(APIError) in try feed.handle(invocation) }
+        routes.declare("Events", readingService: InstanceLists.queriedService)
         add(.get, "/api/v1/skipped", "ListSkipped") { invocation in listSkipped(invocation.namespace) }
         let namespaces = Operation("ListNamespaces", access: .tenant) { _ async throws(APIError) in
             try await listNamespaces()

@@ -22,6 +22,8 @@ package struct DNSServerConfiguration: Sendable {
     var nodeName = ""
     /// The taps that receive queries for the query log and dnstap.
     package var taps: [QueryRecorderFactory] = []
+    /// Nil if lookups are not counted.
+    package var lookupFilters: LookupFilterFactory?
     /// The handlers for messages that the engine does not serve. The first one that accepts a message serves it.
     package var handlers: [any MessageHandler] = []
     /// The TXT value of `version.bind`.

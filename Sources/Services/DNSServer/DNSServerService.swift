@@ -87,9 +87,9 @@ package final class DNSServerService: Service {
 
     /// Binds UDP and TCP on every address and returns the addresses with their actual ports.
     package func bind() async throws -> [SocketAddress] {
-        let slowQueries = SlowQueryQueue(engine: try makeEngine(stepBudget: nil), totals: totals, clock: clock)
+        let slowQueries = SlowQueryQueue(engine: try makeHelperEngine(), totals: totals, clock: clock)
         let signingQueries = SlowQueryQueue(
-            label: "dns-signing", engine: try makeEngine(stepBudget: nil), totals: totals, clock: clock)
+            label: "dns-signing", engine: try makeHelperEngine(), totals: totals, clock: clock)
         let deferred = DeferredAnswers(
             view: view, engine: try makeEngine(stepBudget: nil), slowQueries: slowQueries,
             signingQueries: signingQueries, forwarder: forwarder,
@@ -99,7 +99,7 @@ package final class DNSServerService: Service {
             group: group, deferred: deferred, totals: totals, clock: clock,
             limits: configuration.tcp, makeEngine: { try self.makeEngine() })
         var resources = Resources(
-            workers: [], tcp: tcp, channels: [], deferred: deferred, spareEngine: try makeEngine(stepBudget: nil))
+            workers: [], tcp: tcp, channels: [], deferred: deferred, spareEngine: try makeHelperEngine())
         let ordinary = configuration.xdp.isEmpty ? nil : OrdinarySockets()
         var addresses: [SocketAddress] = []
         for wanted in configuration.listen {
@@ -235,11 +235,14 @@ package final class DNSServerService: Service {
         }
     }
 
+    /// Returns an engine that only composes responses, which another engine records.
+    private func makeHelperEngine() throws -> EngineBox { try makeEngine(stepBudget: nil, countsLookups: false) }
+
     /// - Parameters:
     ///   - sizes: limits for UDP responses; nil for the configured ones.
     ///   - stepBudget: see `AnswerEngine.stepBudget`.
     private func makeEngine(
-        _ sizes: UDPSizes? = nil, stepBudget: Int? = AnswerEngine.inlineStepBudget
+        _ sizes: UDPSizes? = nil, stepBudget: Int? = AnswerEngine.inlineStepBudget, countsLookups: Bool = true
     ) throws -> EngineBox {
         guard
             let engine = AnswerEngine(
@@ -250,7 +253,9 @@ package final class DNSServerService: Service {
                 flag: "--dns-threads", value: "\(configuration.threads)",
                 reason: "needs more than \(Epochs.maxReaders) threads and event loops; use fewer threads or addresses")
         }
-        let box = EngineBox(engine, taps: configuration.taps.map { $0() })
+        let box = EngineBox(
+            engine, taps: configuration.taps.map { $0() }, lookups: countsLookups ? configuration.lookupFilters?() : nil
+        )
         box.value.stepBudget = stepBudget
         box.value.handlers = [handlers]
         latencies.withLock { $0.append(box.latency) }

@@ -137,7 +137,8 @@ struct Composition: Sendable {
         guard let forwarding = server.forwarding else { preconditionFailure("every build has ForwardingFeature") }
         return DNSPart(
             plan.dns, context: context, registry: server.registry, clock: clock, forwarding: forwarding,
-            taps: server.queryTaps, nameSchemes: server.nameSchemes, sites: server.sites)
+            taps: server.queryTaps, lookupFilters: server.lookupFilters, nameSchemes: server.nameSchemes,
+            sites: server.sites)
     }
 
     private func makeServices(_ server: Server, _ dns: DNSServerService) -> SharedServices {
@@ -171,6 +172,7 @@ struct Composition: Sendable {
         let (http, registry, access) = (server.http, server.registry, accessPolicy(of: server))
         var rules: RequestRules = access.rules
         rules.completeness = registry.completeness
+        rules.serviceReads = http.serviceReads
         rules.canWriteNow = { registry.canWriteNow }
         rules.scopedAccess = { [scopeRules = http.scopeRules] in
             ScopedAccess($0, in: $1, of: registry, rules: scopeRules)

@@ -43,6 +43,7 @@ enum AbsentSettings {
             "query-log", "query-log-file", "dnstap", "traces", "traces-ca", "traces-cert", "traces-key",
             "traces-service", "traces-sample",
         ],
+        "Traffic": ["traffic-stats"],
         "Webhooks": ["webhook", "webhook-file"],
     ]
 

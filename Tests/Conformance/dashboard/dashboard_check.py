@@ -367,6 +367,42 @@ def an_operator_follows_an_incident(world):
 
 
 @case
+def clients_and_traffic_are_shown(world):
+    def dig(server, source, name):
+        host, port = server.places["dns"].split(":")
+        subprocess.run(["dig", "-b", source, "@" + host, "-p", port, name], check=True, capture_output=True, timeout=20)
+
+    world.server.register("called", "10.0.0.8:80")
+    world.server.register("caller", "127.1.0.1:80")
+    page = world.page("/ui/service?name=called")
+    assert page.run(shows("document.querySelector('.clients')", "No lookup was seen since"))
+    dig(world.server, "127.1.0.1", "called.skydns.local")
+    for name in ("caled.skydns.local", "example.com.skydns.local"):
+        dig(world.server, "127.1.0.1", name)
+    assert page.wait(shows("document.querySelector('.clients tbody')", "127.1.0.1 caller DNS once"))
+    assert page.run("document.querySelector('.diagram').ariaLabel") == "called is looked up by caller"
+    assert page.run("document.querySelector('.diagram path').getBoundingClientRect().width") > 40
+    for place in ("/ui/service?name=called", "/ui/traffic"):
+        for width, scheme in ((390, "light"), (390, "dark"), (1280, "light"), (1280, "dark")):
+            page = world.page(place, width=width, scheme=scheme)
+            page.run(world.axe + "; 0")
+            found = page.run("axe.run(document).then((result) => result.violations.map((one) => one.id))")
+            assert not found, (place, width, scheme, found)
+            assert page.run("document.documentElement.scrollWidth <= innerWidth"), (place, width)
+    axes = page.run("[...document.querySelectorAll('.axis-x, .axis-y')].map((axis) => axis.children.length)")
+    assert axes == [3] * 6, axes
+    assert page.run(shows(table("Top names"), "called.skydns.local"))
+    assert page.run(shows(table("Top clients"), "127.1.0.1 caller"))
+    assert not page.run(shows(table("Missing names"), "example.com"))
+    follow(page, "caled.skydns.local", table("Missing names"))
+    assert page.run(shows("document.querySelector('main')", "NXDOMAIN"))
+
+
+def table(label):
+    return "document.querySelector('table[aria-label=%s]')" % json.dumps(label)
+
+
+@case
 def every_tab_is_in_sight(world):
     page = world.page("/ui/")
     for width in (320, 390, 961, 1024):

@@ -8,6 +8,7 @@ package struct MemoryPlan: Equatable, Sendable {
     /// The shares of the features that are turned off. Their memory goes to the registry.
     package let unused: Set<MemoryShare>
     private let copies: Set<RegistryCopy>
+    private let hasTrafficStats: Bool
 
     /// Data that a feature holds for each entry. It comes out of the registry's memory.
     package enum RegistryCopy: Sendable {
@@ -40,10 +41,13 @@ package struct MemoryPlan: Equatable, Sendable {
     private static let temporaryDivisor = 8
 
     /// - Parameter limit: Raised to `minLimit` if it is lower.
-    package init(limit: Int?, unused: Set<MemoryShare> = [], copies: Set<RegistryCopy> = []) {
+    package init(
+        limit: Int?, unused: Set<MemoryShare> = [], copies: Set<RegistryCopy> = [], hasTrafficStats: Bool = false
+    ) {
         self.limit = limit.map { max($0, Self.minLimit) }
         self.unused = unused
         self.copies = copies
+        self.hasTrafficStats = hasTrafficStats
     }
 
     /// Returns the size of a share in bytes.
@@ -72,6 +76,16 @@ package struct MemoryPlan: Equatable, Sendable {
 
     /// The part of `MemoryShare.history` for `regdns history`, in bytes. Watches get the rest.
     package var changeHistoryBytes: Int { bytes(for: .history) / 4 }
+
+    /// The memory for `--traffic-stats`, in bytes. Under a limit, the two DNS caches give it up.
+    package var trafficBytes: Int { trafficBytes(from: .dnsResponses) + trafficBytes(from: .forwardCache) }
+
+    /// Returns what `trafficBytes` leaves of a DNS cache's share.
+    package func cacheBytes(for share: MemoryShare) -> Int {
+        bytes(for: share) - (hasTrafficStats && limit != nil ? trafficBytes(from: share) : 0)
+    }
+
+    private func trafficBytes(from share: MemoryShare) -> Int { bytes(for: share) / (share == .forwardCache ? 4 : 8) }
 
     /// The most memory that the parsed form of one request may take, in bytes. It comes out of the reserve, because
     /// only one such request runs at a time.

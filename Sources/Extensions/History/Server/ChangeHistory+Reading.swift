@@ -9,7 +9,6 @@ import SQLite
 /// node does not respond or has lost its history.
 extension ChangeHistory {
     static let topic: String = "history"
-    private static let concurrentPeers: Int = 16
     private static let failure: String = "Failed to read the history"
 
     /// Returns a page of the cluster's history.
@@ -20,7 +19,7 @@ extension ChangeHistory {
         var page = EntryPage()
         var covered: Set<UInt64> = []
         if asksPeers {
-            let unavailable = await askPeers(["page": query.json]) { response in
+            let unavailable = await peers.send(JSONValue.object([("page", query.json)]).serialized()) { response in
                 guard let json = try? JSONValue.parse(response), json.member("entries") != nil else { return false }
                 page.merge(EntryPage(json), limit: query.limit, maxBytes: store.limits.pageBytes)
                 covered.formUnion(json.strings("origins").compactMap { UInt64($0, radix: 16) })
@@ -100,7 +99,7 @@ extension ChangeHistory {
                 "entry": .string("\(id)"), "namespace": .string(tenant.tenant),
                 "max_bytes": .integer(store.limits.undoBytes),
             ]
-            unavailable += await askPeers(request) { response in
+            unavailable += await peers.send(request.serialized()) { response in
                 guard let theirs = StoredEntry(bytes: response) else { return false }
                 if theirs.isFound { entry = theirs }
                 return true
@@ -146,34 +145,6 @@ extension ChangeHistory {
     }
 
     // MARK: Peers
-
-    /// Sends a request to all peers, and returns those without a response that `accept` could use.
-    private func askPeers(_ request: JSONValue, accept: ([UInt8]) -> Bool) async -> [(node: String, reason: String)] {
-        var waiting: [ClusterPeer] = await peers()
-        guard !waiting.isEmpty else { return [] }
-        guard peerQueries.waitingCount < HistoryStore.maxWaitingReads else {
-            return waiting.map { ($0.name, "too many queries are waiting") }
-        }
-        let body: [UInt8] = request.serialized()
-        var unavailable: [(node: String, reason: String)] = []
-        await peerQueries.take {
-            await withTaskGroup(of: (String, ClusterPeer.Reply).self) { group in
-                func askNext() {
-                    guard let peer = waiting.popLast() else { return }
-                    group.addTask { (peer.name, await peer.send(Self.topic, body)) }
-                }
-                for _ in 0..<Self.concurrentPeers { askNext() }
-                while let (node, reply) = await group.next() {
-                    askNext()
-                    switch reply {
-                    case .response(let bytes): if !accept(bytes) { unavailable.append((node, "it cannot be read")) }
-                    case .failure(let reason): unavailable.append((node, reason))
-                    }
-                }
-            }
-        }
-        return unavailable.sorted { $0.node < $1.node }
-    }
 
     /// Responds to a peer. The response is empty if the request fails.
     func respond(to request: [UInt8]) async -> [UInt8] {

@@ -11,9 +11,7 @@ package final class ChangeHistory: Service, ServerPart {
     let registry: Registry
     /// Nil if the history is off.
     let store: HistoryStore?
-    let peers: @Sendable () async -> [ClusterPeer]
-    /// Limits the requests to each peer, which share its streams with replication.
-    let peerQueries = AsyncSemaphore(4)
+    let peers: PeerRequests
     let clock: RegistryClock
     let recorder: HistoryRecorder
     let log: AuditLog
@@ -30,7 +28,7 @@ package final class ChangeHistory: Service, ServerPart {
     ) {
         self.registry = registry
         self.clock = clock
-        self.peers = peers
+        self.peers = PeerRequests(topic: Self.topic, peers: peers)
         store = limits.map {
             HistoryStore($0, process: HistoryRun(of: registry), clock: clock, logger: logger)
         }

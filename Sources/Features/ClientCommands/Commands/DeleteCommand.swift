@@ -28,7 +28,9 @@ struct DeleteCommand: AsyncParsableCommand {
         var change: UndoableChange?
         if target.id == nil {
             change = try await begin(deleting: service, api)
-            if let change, try await delete(service: service, with: change.api, as: change) { return }
+            if let change, try await delete(service: service, with: change.api, as: change) {
+                return await RecentClients.mention(of: service, with: api, client)
+            }
         }
         let instances = try await target.candidates(with: api)
         let matches: [ServiceInstance] = target.matches(among: instances)
@@ -50,6 +52,7 @@ struct DeleteCommand: AsyncParsableCommand {
         client.format.print(deleted.map { "deleted \(service)/\($0)" }, json: ["deleted": .texts(deleted)])
         guard !deleted.isEmpty else { throw target.notRegistered(among: instances) }
         await change?.offerUndo(requestEntry: entry)
+        if target.id == nil { await RecentClients.mention(of: service, with: api, client) }
     }
 
     /// - Parameter service: Nil for one instance.

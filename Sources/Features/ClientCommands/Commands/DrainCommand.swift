@@ -69,6 +69,9 @@ struct DrainCommand: AsyncParsableCommand {
             DrainReport.print("drained", ids: drained, of: target.service, client.format)
         }
         if drained.isEmpty { throw target.notRegistered(among: instances) }
+        if target.id == nil, drained.count == instances.count {
+            await RecentClients.mention(of: target.service, with: api, client)
+        }
         let several: String = target.tags.isEmpty ? target.service : "each drained instance of \(target.service)"
         await caches.report(drained.count == 1 ? "\(target.service)/\(drained[0])" : several, waits: wait)
     }

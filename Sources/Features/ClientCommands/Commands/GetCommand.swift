@@ -39,7 +39,7 @@ struct GetCommand: AsyncParsableCommand {
     @OptionGroup(title: "Server") var client: ClientOptions
 
     func run() async throws {
-        let api = try client.api()
+        let api = try client.api().countingAsClient
         // The name of a service may contain a slash.
         var instances = try await api.instances(service: name, tags: tags, status: status)
         var target: InstanceTarget?

@@ -28,7 +28,7 @@ struct WatchCommand: AsyncParsableCommand {
 
     func run() async throws {
         let format = client.format
-        let api = try client.api()
+        let api = try client.api().countingAsClient
         // Only the events can show whether a slash is part of a service name, so they are filtered here.
         let (service, filter): (String?, String?) = target?.contains("/") == true ? (nil, target) : (target, nil)
         try await Interruption.run {

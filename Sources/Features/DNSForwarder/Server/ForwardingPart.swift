@@ -37,7 +37,7 @@ package struct ForwardingPart: Service, ServerPart, ForwardingProvider {
         configuration.taps = taps
         configuration.maxInFlight = settings.maxInFlight(memory: context.memory)
         isLimitedByFiles = configuration.maxInFlight < settings.wantedInFlight(memory: context.memory)
-        configuration.maxCacheBytes = context.memory.bytes(for: .forwardCache)
+        configuration.maxCacheBytes = context.memory.cacheBytes(for: .forwardCache)
         forwarder = Forwarder(configuration: configuration, group: MultiThreadedEventLoopGroup.singleton)
         logger = context.logs.logger("forward")
         provider = UpstreamProvider(settings, forwarder: forwarder, logger: logger)

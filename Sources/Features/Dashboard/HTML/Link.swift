@@ -16,6 +16,7 @@ struct Link: Sendable {
         case change = "/ui/change"
         case register = "/ui/register"
         case resolve = "/ui/resolve"
+        case traffic = "/ui/traffic"
         case keys = "/ui/keys"
         case key = "/ui/key"
         case records = "/ui/records"

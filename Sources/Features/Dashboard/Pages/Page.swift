@@ -15,8 +15,8 @@ struct Page: Sendable {
 
     private static let views: [(destination: Link.Destination, title: String, needsServerAccess: Bool)] = [
         (.services, "Services", false), (.hosts, "Hosts", false), (.drains, "Drains", false),
-        (.changes, "Changes", false), (.resolve, "Resolve", false), (.keys, "Keys", false),
-        (.records, "Records", false), (.cluster, "Cluster", true), (.sources, "Sources", true),
+        (.changes, "Changes", false), (.traffic, "Traffic", false), (.resolve, "Resolve", false),
+        (.keys, "Keys", false), (.records, "Records", false), (.cluster, "Cluster", true), (.sources, "Sources", true),
     ]
 
     let pageRequest: PageRequest

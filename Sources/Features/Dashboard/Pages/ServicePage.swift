@@ -13,6 +13,8 @@ struct ServicePage {
     let loss: DownService?
     let table: InstanceTable
     let changes: ChangeList
+    /// Nil if lookups are not recorded.
+    let clients: ClientList?
 
     func write(into html: inout HTMLWriter) {
         html.add(.div, .class("title")) { html in
@@ -36,6 +38,7 @@ struct ServicePage {
         if let policy { html.policy(policy) }
         for warning in policyState.warnings { html.add(.p, .class("gap"), text: "Warning: \(warning).") }
         table.write(into: &html, ifEmpty: "This service has no registered instances.")
+        clients?.write(into: &html)
         html.add(.aside, .class("history"), .init(.ariaLabel, "Recent changes")) { html in
             html.add(.h2, text: "Recent changes")
             changes.writeFeed(ofOneService: true, into: &html)

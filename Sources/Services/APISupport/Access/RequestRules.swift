@@ -12,6 +12,7 @@ package struct RequestRules: Sendable {
     package var scopedAccess: (@Sendable (TokenScope, Namespace) -> ScopedAccess)?
     /// Ends waiting requests whose credentials expire or are revoked.
     package var openRequests: OpenRequests?
+    package var serviceReads: (any ServiceReadObserver)?
     /// Decides which operations get 503 because the node lacks data.
     package var completeness = Completeness()
     /// Whether a write would need no wait, so that a registration can start on the event loop. It must not block.

@@ -11,16 +11,19 @@ package struct InternalDispatcher: Sendable {
 
     /// Returns the operation's response, without the headers that the dialect and the listener add.
     ///
-    /// - Parameter origin: The connection of the outer request, for operations that depend on it.
+    /// - Parameters:
+    ///   - origin: The connection of the outer request, for operations that depend on it.
+    ///   - visibility: That of the outer request, for operations that admit operators.
     package func send(
         _ method: RequestMethod, _ target: String, in namespace: Namespace, headers: HTTPFields = [:],
-        body: [UInt8] = [], from origin: HTTPCall.Origin = HTTPCall.Origin()
+        body: [UInt8] = [], from origin: HTTPCall.Origin = HTTPCall.Origin(),
+        visibility: Invocation.Visibility = .tenant
     ) async throws(APIError) -> HTTPResponse {
         let call = HTTPCall(method: method, target: target, headers: headers, body: body, origin: origin)
         guard case .found(let operation, let parameters) = routes.match(method, path: call.path) else {
             throw APIError(.notFound, "Resource not found", detail: "\(method) \(call.path): no such route")
         }
-        let invocation = Invocation(call: call, namespace: namespace, parameters: parameters)
+        let invocation = Invocation(call: call, namespace: namespace, parameters: parameters, visibility: visibility)
         switch operation.handler(invocation) {
         case .now(let outcome): return try outcome.get()
         case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait): return try await wait().get()

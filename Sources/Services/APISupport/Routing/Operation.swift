@@ -44,6 +44,9 @@ package final class Operation: Sendable {
     /// Handles a request with a scoped token that may write. Returns nil to let the handler decide.
     package typealias ScopedFastPath = @Sendable (Invocation, TokenScope) -> HTTPResponse?
 
+    /// Returns the service whose instances a request reads, or nil if it reads no single service.
+    package typealias ReadService = @Sendable (Invocation) -> String?
+
     /// Which requests with a scoped token reach the handler.
     ///
     /// Before you admit them, make sure that the handler writes only through the `ScopedWriter`, and that it returns
@@ -78,6 +81,8 @@ package final class Operation: Sendable {
     package var scopedTokens: ScopedTokens { traits.scopedTokens }
     /// Set if the operation registers an instance or a check, so that its errors are logged.
     var registeredService: RejectionLog.ServiceName? { traits.registeredService }
+    /// Set if requests count as lookups of a service.
+    var readService: (name: ReadService, isAlias: Bool)? { traits.readService }
     /// Whether the handler may start on an event loop.
     var isShortWrite: Bool { traits.isShortWrite }
     var scopedFastPath: ScopedFastPath? { traits.scopedFastPath }
@@ -96,6 +101,7 @@ package final class Operation: Sendable {
         var scopedTokens = ScopedTokens.rejected
         var scopedFastPath: ScopedFastPath?
         var registeredService: RejectionLog.ServiceName?
+        var readService: (name: ReadService, isAlias: Bool)?
     }
 
     /// - Parameter handler: The handler. It is called on the connection's event loop and must not block.
@@ -152,6 +158,10 @@ package final class Operation: Sendable {
 
     /// A copy of this operation whose errors are logged as rejected registrations.
     func registering(_ service: RejectionLog.ServiceName) -> Operation { with { $0.registeredService = service } }
+
+    func readingService(_ service: @escaping ReadService, isAlias: Bool) -> Operation {
+        with { $0.readService = (service, isAlias) }
+    }
 
     /// A copy of this operation with a fast path that checks the scope itself, without `ScopedAccess`.
     package func withScopedFastPath(_ path: @escaping ScopedFastPath) -> Operation { with { $0.scopedFastPath = path } }

@@ -20,6 +20,13 @@ extension RouteTable<Operation> {
         updateTargets { names.contains($0.name) ? $0.shortWrite : $0 }
     }
 
+    /// Declares that the operations return the instances of a service, so that their callers are its clients.
+    package mutating func declare(
+        _ names: String..., readingService service: @escaping Operation.ReadService, isAlias: Bool = false
+    ) {
+        updateTargets { names.contains($0.name) ? $0.readingService(service, isAlias: isAlias) : $0 }
+    }
+
     /// Declares that scoped tokens may call the operations.
     package mutating func declare(_ names: [String], scopedTokens: Operation.ScopedTokens) {
         updateTargets { names.contains($0.name) ? $0.with(scopedTokens: scopedTokens) : $0 }

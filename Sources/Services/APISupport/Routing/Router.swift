@@ -197,8 +197,16 @@ package final class Router: HTTPResponder {
             return .now(finish(.failure(APIError(gap)), invocation.call, operation, start))
         }
         let namespace = invocation.namespace
-        let begun: Deferred<Operation.Outcome> = attributed(
+        var begun: Deferred<Operation.Outcome> = attributed(
             start.withTrace { begin(operation, invocation, start.identity?.scope) }, operation, invocation, start)
+        if let readService = operation.readService, let observer = rules.serviceReads,
+            start.identity?.scope?.isSitePeer != true, let service = readService.name(invocation)
+        {
+            let read = ServiceRead(
+                service: service, isAlias: readService.isAlias, namespace: namespace, subject: start.identity?.subject,
+                call: invocation.call)
+            begun = observer.observing(begun, of: read)
+        }
         return switch revocable(begun, operation, invocation, validity) {
         case .now(let outcome): .now(finish(outcome, invocation.call, operation, start, namespace))
         case .later(let wait):

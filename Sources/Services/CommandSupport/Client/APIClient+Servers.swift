@@ -34,6 +34,9 @@ extension APIClient {
     /// A client for the same servers whose requests select `namespace`. Nil selects the token's own namespace.
     package func selecting(namespace: String?) -> APIClient { changingClients { $0.namespace = namespace } }
 
+    /// A copy whose reads of a service make this machine one of its clients.
+    package var countingAsClient: APIClient { changingClients { $0.userAgent = "regdns-client" } }
+
     func changingClients(_ change: (inout ServerClient) -> Void) -> APIClient {
         let current = http.current
         let clients = ([current] + http.clients.filter { $0.server != current.server }).map { client in

@@ -16,6 +16,8 @@ package struct ServerClient: Sendable {
     package var namespace: String?
     /// See `UndoableChange`.
     var historyTicket: String?
+    /// The server does not count the reads of `regdns/…` as lookups, because most commands only manage a service.
+    var userAgent: String = "regdns/\(BuildInfo.version)"
 
     /// - Parameter token: The bearer token, or nil to send none.
     init(server: ServerURL, token: String?, tls: ClientTLS? = nil) {
@@ -36,7 +38,7 @@ package struct ServerClient: Sendable {
     func link(connections: Int) -> ServerLink {
         var link = ServerLink(
             server.address, token: token, tls: tls, deadline: deadline, connections: connections,
-            name: "regdns/\(BuildInfo.version)")
+            name: userAgent)
         (link.namespace, link.historyTicket) = (namespace, historyTicket)
         return link
     }

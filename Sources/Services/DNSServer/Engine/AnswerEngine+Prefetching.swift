@@ -83,6 +83,11 @@ extension AnswerEngine {
     }
 
     @inline(__always)
+    func disposition(_ slot: Int) -> QueryDisposition {
+        unsafe scratch.load(slot &* Self.slotStride &+ Self.parsedOffset, as: ParsedQuery.self).disposition
+    }
+
+    @inline(__always)
     func hash(_ slot: Int) -> UInt64 {
         unsafe scratch.load(slot &* Self.slotStride &+ Self.hashOffset, as: UInt64.self)
     }

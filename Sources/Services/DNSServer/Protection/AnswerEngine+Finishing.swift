@@ -53,7 +53,7 @@ extension AnswerEngine {
 
     /// The query that was last passed to `answerPrepared`.
     @inline(__always)
-    private var currentQuery: ParsedQuery { unsafe scratch.load(nameOffset &+ Self.parsedOffset, as: ParsedQuery.self) }
+    var currentQuery: ParsedQuery { unsafe scratch.load(nameOffset &+ Self.parsedOffset, as: ParsedQuery.self) }
 }
 
 extension UDPSizes {

@@ -6,7 +6,7 @@ package final class ProvidedDomain: NameScheme {
     package let name: OwnerName
     package let summary: String
     package let source: AnswerSource
-    let provider: any RecordProvider
+    package let provider: any RecordProvider
     private let ttlSeconds: Atomic<UInt32>
     private let observers = Mutex<[@Sendable ([ChangeScope]) -> Void]>([])
 

@@ -14,9 +14,13 @@ package protocol RecordProvider: Sendable {
 
     /// Describes what a name refers to, in one sentence for `regdns lookup`.
     func explain(_ labels: [String]) -> String
+
+    /// Returns the name of the service that a name refers to, so that its clients can be listed.
+    func service(of labels: [String]) -> String?
 }
 
 extension RecordProvider {
+    package func service(of labels: [String]) -> String? { nil }
     package func pointers(to address: ServiceHost) -> (targets: [OwnerName], scope: ChangeScope)? { nil }
 }
 

@@ -7,9 +7,9 @@ package import Settings
 package struct DNSConfiguration: Sendable {
     package let listen: [SocketEndpoint]
     /// The number of UDP threads per address, or nil for the number of cores.
-    let threads: Int?
+    package let threads: Int?
     /// The interfaces on which DNS is served with AF_XDP.
-    let xdp: [String]
+    package let xdp: [String]
 
     /// The namespaces served over DNS, with their domains and allowed clients.
     package let tenants: TenantSettings

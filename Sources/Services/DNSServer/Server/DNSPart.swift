@@ -43,7 +43,7 @@ package final class DNSPart: Service, ServerPart {
     ///   - nameSchemes: The domains whose names come from features.
     package init(
         _ configuration: DNSConfiguration, context: ServerContext, registry: Registry, clock: RegistryClock,
-        forwarding: any ForwardingProvider, taps: [QueryRecorderFactory],
+        forwarding: any ForwardingProvider, taps: [QueryRecorderFactory], lookupFilters: LookupFilterFactory? = nil,
         nameSchemes: [any NameScheme], sites: PeerSites? = nil
     ) {
         let recursion = forwarding.initialRecursion
@@ -63,6 +63,7 @@ package final class DNSPart: Service, ServerPart {
         // Few messages are large, so this small amount comes out of the plan's reserve.
         options.tcp.input = context.memory.limit.map { MemoryBudget(limit: $0 / 64) }
         options.taps = taps
+        options.lookupFilters = lookupFilters
         options.protection = configuration.protection
         options.nodeName = context.node
         server = DNSServerService(

@@ -53,9 +53,10 @@ package final class DeferredAnswers: Sendable {
     let protection: ResponseProtection
     /// Whether the engine has any query taps.
     private let isTapped: Bool
-    /// The same box as `engine`, of which only the tap rings are used. They have their own lock, so that a worker
-    /// thread never waits for a response to be composed.
-    private let taps: Mutex<EngineBox>
+    /// The same box as `engine`, of which only the tap rings and `lookups` are used. They have their own lock, so that
+    /// a worker thread never waits for a response to be composed.
+    let taps: Mutex<EngineBox>
+    let lookups: LookupFilter.Writer?
     let latency = LatencyHistogram()
     private let current: Mutex<Snapshot>
     /// Held while `current` is replaced, so that concurrent changes are applied in order.
@@ -75,6 +76,7 @@ package final class DeferredAnswers: Sendable {
     ) {
         self.view = view
         isTapped = engine.isTapped
+        lookups = engine.lookups
         protection = engine.value.protection
         self.engine = Mutex(engine)
         taps = Mutex(engine)
@@ -234,8 +236,9 @@ package final class DeferredAnswers: Sendable {
         }
     }
 
-    /// Passes a query and its response to the query taps.
+    /// Passes a query and its response to the lookup filter and the query taps.
     private func record(_ query: DeferredQuery, _ response: [UInt8]) {
+        countLookup(query, response)
         guard isTapped, query.origin != .handler else { return }
         let milliseconds = clock.monotonicMilliseconds()
         guard taps.withLock({ $0.isWanted(now: milliseconds) }) else { return }

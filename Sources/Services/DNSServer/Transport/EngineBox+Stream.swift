@@ -91,6 +91,8 @@ extension EngineBox {
                         metadata, query, UnsafeRawBufferPointer(start: out + 2, count: result.length), now: value.now)
                 }
                 if case .response(let length) = result {
+                    let response = unsafe UnsafeRawBufferPointer(start: out + 2, count: length)
+                    unsafe countLookup(slot, query: bytes, response: response, client: endpoints.client)
                     unsafe out.storeBytes(of: UInt16(truncatingIfNeeded: length).bigEndian, as: UInt16.self)
                     done.byteCount += 2 + length
                 } else if result == .deferred, let deferral = value.deferral, unsafe !wait([UInt8](query), deferral) {

@@ -17,12 +17,17 @@ package final class EngineBox: @unchecked Sendable {
     let isTapped: Bool
     /// The tap rings, which only this engine's owner writes to.
     private let taps: [any QueryRecorder]
+    /// Nil if lookups are not counted.
+    let lookups: LookupFilter.Writer?
+    private let lookupFilter: LookupFilter?
     /// When the last timed batch started, in monotonic milliseconds.
     private var measuredAt = Int64.min
     let scratch = unsafe RawBlock.allocate(scratchSize)
 
-    init(_ value: consuming AnswerEngine, taps: [any QueryRecorder] = []) {
+    init(_ value: consuming AnswerEngine, taps: [any QueryRecorder] = [], lookups: LookupFilter? = nil) {
         self.value = value
+        self.lookups = lookups?.writer
+        lookupFilter = lookups
         self.taps = taps
         isTapped = !taps.isEmpty
     }

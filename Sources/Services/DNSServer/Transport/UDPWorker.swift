@@ -192,6 +192,10 @@ final class UDPWorker: @unchecked Sendable {
                     endpoints: socket.endpoints(slot), queryTime: queryTime, now: now)
             }
             if case .response(let responseLength) = result {
+                if engine.lookups != nil {
+                    let response = unsafe UnsafeRawBufferPointer(start: socket.sendBytes(staged), count: responseLength)
+                    unsafe engine.countLookup(slot, query: bytes, response: response, client: socket.client(slot))
+                }
                 socket.stage(staged, answering: slot, length: responseLength)
                 staged &+= 1
             } else if result == .deferred, let deferral = engine.value.deferral {

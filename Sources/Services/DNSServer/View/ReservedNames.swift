@@ -79,6 +79,9 @@ package struct ReservedNames {
     /// Whether a service with instances has this name, or a name that it is derived from.
     package func isServiceName(_ name: [UInt8]) -> Bool { isInUse(Reservation(.service, name)) }
 
+    /// Like `isServiceName`, but also true while the name is retained.
+    package func isRecentServiceName(_ name: [UInt8]) -> Bool { covers(Reservation(.service, name)) }
+
     /// Like `covers`, but ignores retained names.
     private func isInUse(_ reservation: Reservation) -> Bool {
         isHeld(reservation) || derived[reservation.id]?.held ?? 0 > 0

@@ -8,7 +8,7 @@ struct ViewLimits: Sendable {
     let retainedNames: Int
 
     init(_ memory: MemoryPlan = .unlimited) {
-        responseBytes = memory.bytes(for: .dnsResponses)
+        responseBytes = memory.cacheBytes(for: .dnsResponses)
         retainedNames = memory.scaled(ReservedNames.maxRetained, like: .reservedNames)
     }
 }

@@ -48,6 +48,8 @@ final class ClusterRecords: RecordProvider {
         }
     }
 
+    func service(of labels: [String]) -> String? { labels.last == "svc" ? labels.dropLast(2).last : nil }
+
     /// Looks up a name at or below `NAMESPACE.svc`.
     private func findService(_ labels: [String], type: RRType) -> ProvidedAnswer {
         let namespace = labels[labels.count - 2]
