@@ -35,6 +35,7 @@ struct NoticePlannerTests {
         for (name, time) in [("a", 4), ("b", 6), ("c", 6)] as [(String, Int64)] {
             failures.add(try loss(name, at: time))
         }
+        #expect(failures.droppedCount == 1)
         for _ in 0..<2 { #expect(failures.update(deliberate: drained).map(\.name) == ["b"]) }
         #expect(failures.update(deliberate: []).isEmpty && failures.update(deliberate: drained).isEmpty)
     }

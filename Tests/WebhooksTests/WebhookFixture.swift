@@ -24,6 +24,7 @@ final class WebhookFixture: Sendable {
     private struct Node: IncidentSource, RegistryWriter {
         let name: String
         let fixture: WebhookFixture
+        let droppedFailureCount = 0
 
         var doubt: String? { fixture.state.withLock { $0.inDoubt.contains(name) ? "unconfirmed" : nil } }
 

@@ -9,21 +9,26 @@ struct HiddenFailures: Sendable {
     /// a node without webhooks stores nothing.
     private var recent: [String: Incident]?
     private var causes: [String: Incident] = [:]
+    /// The number of failures that were forgotten because of the limit.
+    private(set) var droppedCount: Int = 0
 
     init(limit: Int) { self.limit = limit }
 
     mutating func add(_ loss: DownService) {
-        guard !loss.wasOutOfService, let count = recent?.count, count < limit else { return }
+        guard !loss.wasOutOfService, let count = recent?.count else { return }
+        guard count < limit else { return droppedCount += 1 }
         let incident = Incident(ServiceOutage(loss), in: loss.namespace)
         recent?[incident.key] = incident
     }
 
     /// Takes all outages that look deliberate, and returns a failure for each that has one as its cause.
     mutating func update(deliberate: [Incident]) -> [Incident] {
-        causes = deliberate.reduce(into: [:]) { found, outage in
+        let ongoing: Set<String> = Set(deliberate.map(\.key))
+        causes = causes.filter { ongoing.contains($0.key) }
+        for outage in deliberate where causes[outage.key] == nil {
             // A drain after the failure is the cause itself.
-            let latest: Incident? = recent?[outage.key].flatMap { $0.since >= outage.since ? $0 : nil }
-            if found.count < limit { found[outage.key] = causes[outage.key] ?? latest }
+            guard let latest = recent?[outage.key], latest.since >= outage.since else { continue }
+            if causes.count < limit { causes[outage.key] = latest } else { droppedCount += 1 }
         }
         recent = [:]
         return Array(causes.values)

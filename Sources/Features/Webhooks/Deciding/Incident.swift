@@ -46,6 +46,8 @@ struct Observation: Sendable {
 
 /// Finds the incidents for the senders.
 protocol IncidentSource: Sendable {
+    /// See `HiddenFailures.droppedCount`.
+    var droppedFailureCount: Int { get }
     /// Why the node's data does not justify a message, or nil if it does.
     var doubt: String? { get }
     /// Returns nil if the services cannot be listed at the moment.

@@ -39,6 +39,8 @@ final class ServerIncidents: IncidentSource {
         services.health.downServices.observeUnrecordedLosses { loss in self.hiddenFailures.withLock { $0.add(loss) } }
     }
 
+    var droppedFailureCount: Int { hiddenFailures.withLock { $0.droppedCount } }
+
     var doubt: String? {
         if let reason = parts.readiness.notReady.first ?? cluster?.notReady { return reason }
         if cluster?.hasLeft == true { return "this node has left its cluster" }

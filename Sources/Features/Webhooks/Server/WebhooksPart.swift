@@ -123,6 +123,10 @@ final class WebhooksPart: Service, ServerPart {
             .gauge(
                 "regdns_webhook_omitted_incidents", "Incidents that a webhook does not follow because of its limit.",
                 by: "webhook", values(\.omitted)),
+            .counter(
+                "regdns_webhook_dropped_failures_total",
+                "Failures that left a service with only drained instances, and that were too many to follow.",
+                environment.incidents.droppedFailureCount),
         ]
     }
 }
