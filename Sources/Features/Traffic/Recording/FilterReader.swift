@@ -6,11 +6,13 @@ struct FilterReader: Sendable {
     private typealias Slot = (counter: LookupFilter.Counter, account: TrafficTables.Account)
 
     /// The memory for each slot of the filter.
-    static let slotBytes: Int = MemoryLayout<Slot?>.stride
+    static let slotBytes: Int = MemoryLayout<Slot?>.stride + MemoryLayout<Int32>.stride
 
     let filter: LookupFilter
     /// Empty until the thread has answered a query.
     private var slots: [Slot?] = []
+    /// The slots that have ever been taken, so that a node with little traffic reads few counters.
+    private var used: [Int32] = []
 
     init(_ filter: LookupFilter) { self.filter = filter }
 
@@ -19,6 +21,7 @@ struct FilterReader: Sendable {
         filter.takeReports { report, name in
             if slots.isEmpty { slots = Array(repeating: nil, count: filter.slotCount) }
             let (slot, time): (Int, Int64) = (Int(report.slot), report.counter.time)
+            if report.replaced.isUnused { used.append(report.slot) }
             advance(slot, to: report.replaced, &tables)
             let meaning: NameMeaning = classifier().meaning(of: name, outcome: report.outcome) {
                 tables.callers.services.rows[$0.hash] != nil
@@ -32,7 +35,7 @@ struct FilterReader: Sendable {
 
     /// Adds the repeated lookups.
     mutating func takeCounts(into tables: inout TrafficTables) {
-        for slot in slots.indices where slots[slot] != nil { advance(slot, to: filter.counter(at: slot), &tables) }
+        for slot in used { advance(Int(slot), to: filter.counter(at: Int(slot)), &tables) }
     }
 
     private mutating func advance(_ slot: Int, to counter: LookupFilter.Counter, _ tables: inout TrafficTables) {

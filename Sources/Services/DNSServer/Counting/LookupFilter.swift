@@ -16,6 +16,9 @@ package final class LookupFilter: @unchecked Sendable {
         /// The time of the last lookup, in monotonic milliseconds.
         package fileprivate(set) var time: Int64
 
+        /// Whether no lookup has had the slot yet.
+        package var isUnused: Bool { word == 0 }
+
         /// Returns the number of lookups since an earlier state, or nil if the slot has been taken over meanwhile.
         package func lookups(since earlier: Counter) -> Int? {
             (word ^ earlier.word) & tagMask == 0 ? Int((word &- earlier.word) >> tagBits) : nil
@@ -126,7 +129,7 @@ package final class LookupFilter: @unchecked Sendable {
         var oldest: (slot: Int, time: Int64) = (first, .max)
         for slot in first..<first &+ Self.ways {
             let counter: Counter = counter(at: slot)
-            if counter.word == 0 || (counter.word &+ 1) & tagMask == tag { return slot }
+            if counter.isUnused || (counter.word &+ 1) & tagMask == tag { return slot }
             if counter.time < oldest.time { oldest = (slot, counter.time) }
         }
         return oldest.slot

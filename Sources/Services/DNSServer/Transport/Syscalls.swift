@@ -36,6 +36,8 @@ package final class DatagramSocket: DatagramTransport, @unchecked Sendable {
     let sendSize: Int
     let descriptor: Int32
     private let batch: OpaquePointer
+    /// The senders of the received datagrams, by slot. They are part of `batch`.
+    private let peers: UnsafePointer<sockaddr_storage>
     /// The local address, which may be a wildcard, and port.
     private let boundAddress: (address: IPAddress, port: UInt16)
 
@@ -87,6 +89,8 @@ package final class DatagramSocket: DatagramTransport, @unchecked Sendable {
             throw SystemCallError(call: "malloc", code: ENOMEM)
         }
         unsafe self.batch = batch
+        var length: socklen_t = 0
+        unsafe peers = cdatagram_peer(batch, 0, &length)
     }
 
     deinit {
@@ -175,9 +179,10 @@ package final class DatagramSocket: DatagramTransport, @unchecked Sendable {
 
     func serve(_ worker: UDPWorker) -> SystemCallError? { worker.answer(from: self) }
 
+    @inline(__always)
     func client(_ slot: Int) -> IPAddress {
-        var length: socklen_t = 0
-        return unsafe IPAddress(cdatagram_peer(batch, Int32(truncatingIfNeeded: slot), &length).pointee)
+        assert(slot < Self.count)
+        return unsafe IPAddress(peers[slot])
     }
 
     func endpoints(_ slot: Int) -> MessageEndpoints { returnPath(slot).endpoints }

@@ -182,18 +182,19 @@ final class UDPWorker: @unchecked Sendable {
         engine.value.lookAhead(count)
         for slot in 0..<count {
             let (bytes, length) = unsafe socket.received(slot)
+            let out: UnsafeMutableRawPointer = unsafe socket.sendBytes(staged)
             let result = unsafe engine.value.answerPrepared(
-                slot, bytes, length: length, out: socket.sendBytes(staged), capacity: socket.sendSize,
+                slot, bytes, length: length, out: out, capacity: socket.sendSize,
                 transport: .udp, client: socket.client(slot))
             if isWanted, result != .deferred, length > 0 {
                 unsafe record(
                     query: UnsafeRawBufferPointer(start: bytes, count: length),
-                    answer: UnsafeRawBufferPointer(start: socket.sendBytes(staged), count: result.length),
+                    answer: UnsafeRawBufferPointer(start: out, count: result.length),
                     endpoints: socket.endpoints(slot), queryTime: queryTime, now: now)
             }
             if case .response(let responseLength) = result {
                 if engine.lookups != nil {
-                    let response = unsafe UnsafeRawBufferPointer(start: socket.sendBytes(staged), count: responseLength)
+                    let response = unsafe UnsafeRawBufferPointer(start: out, count: responseLength)
                     unsafe engine.countLookup(slot, query: bytes, response: response, client: socket.client(slot))
                 }
                 socket.stage(staged, answering: slot, length: responseLength)
