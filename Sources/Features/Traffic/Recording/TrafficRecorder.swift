@@ -19,8 +19,6 @@ final class TrafficRecorder: Service, ServerPart {
     }
 
     private static let tick: Duration = .milliseconds(250)
-    /// The milliseconds between two reads of all counters. `RateSeries.step` is a multiple of it.
-    private static let countInterval: Int64 = 5_000
 
     let registry: Registry
     let clock: RegistryClock
@@ -60,12 +58,12 @@ final class TrafficRecorder: Service, ServerPart {
         await cancelWhenGracefulShutdown { [self] in
             var counted: Int64 = 0
             while (try? await Task.sleep(for: Self.tick)) != nil {
-                let round: Int64 = clock.unixMilliseconds() / Self.countInterval
+                let round: Int64 = clock.unixMilliseconds() / RateSeries.step
                 guard exchange(&counted, with: round) != round else {
                     state.withLock { takeNew(&$0) }
                     continue
                 }
-                read { state, now in if round % 12 == 0 { state.tables.expire(now: now) } }
+                read { state, now in if round % 6 == 0 { state.tables.expire(now: now) } }
             }
         }
     }

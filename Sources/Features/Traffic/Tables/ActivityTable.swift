@@ -32,7 +32,9 @@ struct ActivityTable<Detail: ActivityDetail>: Sendable {
     }
 
     /// Adds lookups to a row, unless it has been evicted.
-    mutating func add(_ lookups: Int, to key: Int, at time: Int64) { rows[key]?.activity.add(lookups, at: time) }
+    mutating func add(_ lookups: Int, to key: Int, at time: Int64) {
+        if let index = rows.index(forKey: key) { rows.values[index].activity.add(lookups, at: time) }
+    }
 
     mutating func update(_ key: Int, _ change: (inout Detail) -> Void) {
         if let index = rows.index(forKey: key) { change(&rows.values[index].detail) }
