@@ -10,6 +10,7 @@ import Settings
 struct ClientsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "clients", abstract: "Show who has looked a service up in the last day.",
+        usage: "regdns clients [<options>] <SERVICE>",
         discussion: CommandHelp.discussion(
             """
             Lists the addresses that have resolved the service or read it over HTTP, with the services that are \
