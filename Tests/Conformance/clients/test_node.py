@@ -39,6 +39,39 @@ class Names(ClientTest):
         for service in forms.keys() - {"none"}:
             self.assertCountEqual([sources[address] for address in clients(node, service)], forms[service])
 
+    def test_an_alias_counts_for_its_target(self):
+        zone = self.directory() / "corp.zone"
+        aliases = {"sql": f"DB.{DOMAIN}.", "*.all": "sql", "old": f"old.{DOMAIN}.", "loop": "loop", "out": "db.example."}
+        records = "".join(f"{name} CNAME {target}\n" for name, target in aliases.items())
+        zone.write_text(f"$TTL 60\n@ SOA ns root 1 60 60 60 60\n@ NS ns\nns A 10.0.0.53\n{records}")
+        node = self.server("--zone", f"corp.test={zone}", "--consul-domain", "consul")
+        self.add(node, "db", "10.0.0.1:80", id="one")
+        for service, host in [("old", "db"), ("both", "one.db"), ("both", "db"), ("other", "web")]:
+            self.add(node, service, f"{host}.{DOMAIN}:80")
+        names = ["sql.corp.test.", "x.all.corp.test.", "old.corp.test.", "old", "old.service.consul.", "both"]
+        for number, name in enumerate([*names, "loop.corp.test.", "out.corp.test.", "other"]):
+            for _ in range(2):
+                resolve(node, name, f"127.1.0.{number}")
+        counts = {address: row["lookups"] for address, row in clients(node, "db").items()}
+        self.assertEqual(counts, {f"127.1.0.{number}": 2 for number in range(len(names))})
+        self.assertCountEqual(clients(node, "old"), ["127.1.0.2", "127.1.0.3", "127.1.0.4"])
+        run(node, "delete", "db")
+        resolve(node, "sql.corp.test.", "127.1.1.1")
+        self.assertIn("127.1.1.1", clients(node, "db"))
+
+    def test_an_alias_counts_for_its_first_targets(self):
+        node = self.server()
+        for number in range(4):
+            self.add(node, f"s{number}", "10.0.0.1:80")
+            self.add(node, f"s{number}-alias", f"s{number}.{DOMAIN}:80")
+            self.add(node, "all", f"s{number}.{DOMAIN}:80")
+        for number in range(17):
+            self.add(node, "large", f"s0-alias.{DOMAIN}:{number + 1}")
+        for name in ("all", "large"):
+            resolve(node, name, "127.1.0.1")
+        self.assertCountEqual([len(clients(node, f"s{number}")) for number in range(4)], [0, 1, 1, 1])
+        self.assertEqual(clients(node, "s0-alias"), {})
+
     def test_a_deleted_service_keeps_its_names(self):
         node = self.server("--consul-domain", "consul")
         self.add(node, "db", "10.0.0.1:80", id="one", tags=["primary"])

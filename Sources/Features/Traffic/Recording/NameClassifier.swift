@@ -44,13 +44,27 @@ struct NameClassifier {
         if isMissing, isSearchListMiss(name, in: zone, namesService: service?.exists == true) {
             return NameMeaning(kind: .searchListMiss, audience: audience)
         }
-        return NameMeaning(
+        var meaning = NameMeaning(
             kind: isMissing ? .missing : .own,
             audience: service?.exists == true ? Audience(namespace: audience.namespace, level: .service) : audience,
             service: service.map { ServiceID(label: $0.label, in: audience.namespace) })
+        for target in AliasFinder(view: view, deadlines: registry.deadlines).targets(of: name) {
+            guard let id = existingService(of: target, hasExisted), id != meaning.service else { continue }
+            if !meaning.aliased.contains(id) { meaning.aliased.append(id) }
+        }
+        return meaning
     }
 
     // MARK: Services
+
+    private func existingService(of name: [UInt8], _ hasExisted: (ServiceID) -> Bool) -> ServiceID? {
+        guard let zone = zones.zone(containing: name, view.table), let owner = view.domains.owner(of: name) else {
+            return nil
+        }
+        let tenant: Tenant = view.domains.tenants[owner]
+        guard let (label, exists) = service(of: name, in: zone, of: tenant, hasExisted), exists else { return nil }
+        return ServiceID(label: label, in: tenant.namespace)
+    }
 
     private func service(of name: [UInt8], in zone: ServedZone, of tenant: Tenant, _ hasExisted: (ServiceID) -> Bool)
         -> (label: Label, exists: Bool)?

@@ -4,6 +4,8 @@ struct NameMeaning: Sendable {
     let audience: Audience
     /// Also set if no such service exists, so that a deleted service still has its clients.
     var service: ServiceID?
+    /// The other services that the name leads to as an alias.
+    var aliased: [ServiceID] = []
 }
 
 /// The raw values are those of the HTTP API.

@@ -36,7 +36,8 @@ struct TrafficTables: Sendable {
 
     /// The rows that the lookups of one name by one client count for. A key of 0 stands for no row.
     struct Account: Sendable {
-        fileprivate var pair: Int = 0
+        /// The named service, and the first three that it is an alias of.
+        fileprivate var pairs = InlineArray<4, Int>(repeating: 0)
         fileprivate var name: Int = 0
         fileprivate var client: Int = 0
         fileprivate var series: Int32 = 0
@@ -68,11 +69,12 @@ struct TrafficTables: Sendable {
     {
         guard recordsExternalNames || !meaning.kind.isExternal else { return nil }
         var account = Account(isMissing: meaning.kind == .missing)
-        if let service = meaning.service {
+        for (index, service) in zip(account.pairs.indices, [meaning.service] + meaning.aliased) {
+            guard let service else { continue }
             let pair = CallerTable.Pair(
                 service: service, caller: Caller(address: client), traits: isResolver ? [.dns, .hidesClients] : .dns,
-                isKnown: meaning.audience.level == .service)
-            account.pair = callers.insert(pair, at: time)
+                isKnown: index > 0 || meaning.audience.level == .service)
+            account.pairs[index] = callers.insert(pair, at: time)
         }
         // A search-list miss spells out the external name that the client wanted.
         if meaning.kind != .searchListMiss || recordsExternalNames {
@@ -109,7 +111,9 @@ struct TrafficTables: Sendable {
     ///   - isSample: Whether one lookup stands for the others. They have the same client, but most have other names.
     mutating func add(_ lookups: Int, to account: Account, at time: Int64, isSample: Bool = false) {
         let certain: Int = isSample ? 1 : lookups
-        callers.pairs.add(account.isMissing ? certain : lookups, to: account.pair, at: time)
+        for index in account.pairs.indices where account.pairs[index] != 0 {
+            callers.pairs.add(account.isMissing ? certain : lookups, to: account.pairs[index], at: time)
+        }
         if account.isMissing {
             missingNames.add(certain, to: account.name, at: time)
         } else {
