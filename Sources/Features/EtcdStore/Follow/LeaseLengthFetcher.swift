@@ -109,13 +109,15 @@ final class LeaseLengthFetcher: Sendable {
 
     /// Returns false if the lease must be read again.
     private func read(_ lease: LeaseID) async -> Bool {
+        let askedAt: Int64 = clock.monotonicMilliseconds()
         guard let response = try? await timeToLive(of: lease, timeout: .seconds(3)) else {
             state.withLock { if $0.queued.insert(lease).inserted { $0.queue.append(lease) } }
             return false
         }
         // A lease that has expired has a negative time, and its keys will be deleted.
         guard response.ttl >= 0 else { return true }
-        registry.setMirroredLease(lease, seconds: response.ttl, of: response.grantedTtl)
+        registry.setMirroredLease(
+            lease, seconds: response.ttl, of: response.grantedTtl, age: clock.monotonicMilliseconds() - askedAt)
         guard registry.hasForeignLength(lease), registry.keys(of: lease).contains(where: \.isVisibleInstance)
         else { return true }
         // The next read comes after half of the remaining time.
@@ -150,11 +152,14 @@ extension Registry {
     }
 
     /// Records a lease's remaining and granted seconds as reported by the cluster. Values that overflow are ignored.
-    func setMirroredLease(_ lease: LeaseID, seconds: Int64, of granted: Int64) {
+    ///
+    /// - Parameter age: The milliseconds since the request was sent. With a deadline that is later than the cluster's,
+    ///   an expiry would look like a revocation.
+    func setMirroredLease(_ lease: LeaseID, seconds: Int64, of granted: Int64, age: Int64) {
         let (left, overflow) = seconds.multipliedReportingOverflow(by: 1000)
         // A new leader gives leases more time than their length.
         let (length, tooLong) = (granted > 0 ? granted : seconds).multipliedReportingOverflow(by: 1000)
         guard !overflow, !tooLong else { return }
-        setMirroredLease(lease, lengthMilliseconds: length, remainingMilliseconds: left)
+        setMirroredLease(lease, lengthMilliseconds: length, remainingMilliseconds: max(left, age) - age)
     }
 }

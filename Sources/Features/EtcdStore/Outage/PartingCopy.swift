@@ -77,7 +77,7 @@ struct PartingCopy: Sendable {
         for lease in mirror.replace(values, revision: revision, restarts: true).newLeases {
             guard let seconds = lease.encodedSeconds, seconds <= Self.maxRecognizedSeconds else { continue }
             // The deadline is unknown. With no time left, an ended lease counts as expired instead of revoked.
-            copy.registry.setMirroredLease(lease, seconds: 0, of: seconds)
+            copy.registry.setMirroredLease(lease, seconds: 0, of: seconds, age: 0)
         }
         return copy
     }

@@ -259,7 +259,8 @@ final class ClusterWriter: Sendable {
         let until = clock.monotonicMilliseconds() + Self.catchUpMilliseconds
         if await !applied.wait(for: answer.header.revision, until: until) { counters.lateWrites.count() }
         for granted in leases.values {
-            registry.setMirroredLease(granted.id, seconds: granted.seconds, of: granted.seconds)
+            let age: Int64 = clock.monotonicMilliseconds() - granted.askedAt
+            registry.setMirroredLease(granted.id, seconds: granted.seconds, of: granted.seconds, age: age)
         }
     }
 
@@ -285,6 +286,8 @@ final class ClusterWriter: Sendable {
     private struct Granted {
         let id: LeaseID
         let seconds: Int64
+        /// In monotonic milliseconds.
+        let askedAt: Int64
     }
 
     private func grant(_ wanted: [[UInt8]: Int64]) async throws(RegistryError) -> [[UInt8]: Granted] {
@@ -317,6 +320,7 @@ final class ClusterWriter: Sendable {
         var request = EtcdLeaseGrantRequest()
         request.id = id?.rawValue ?? 0
         request.ttl = seconds
+        let askedAt: Int64 = clock.monotonicMilliseconds()
         let answer: EtcdLeaseGrantResponse
         do throws(GRPCStatus) {
             answer = try await connection.call("/etcdserverpb.Lease/LeaseGrant", request, timeout: deadline)
@@ -325,7 +329,7 @@ final class ClusterWriter: Sendable {
             if let id, error.code == .failedPrecondition || error.code == .alreadyExists { throw .leaseExists(id) }
             throw RegistryError(error)
         }
-        return Granted(id: LeaseID(answer.id), seconds: answer.ttl)
+        return Granted(id: LeaseID(answer.id), seconds: answer.ttl, askedAt: askedAt)
     }
 
     func grantLease(

@@ -30,14 +30,15 @@ struct LeaseRenewer: Sendable {
     /// Renews a lease and returns its new TTL in seconds, or nil if it no longer exists.
     func renew(_ lease: LeaseID) async throws(RegistryError) -> Int64? {
         counters.renewals.count()
+        let askedAt: Int64 = clock.monotonicMilliseconds()
         let seconds: Int64
         do throws(GRPCStatus) {
-            seconds = try await keepAlives.renew(lease, until: clock.monotonicMilliseconds() + deadline.milliseconds)
+            seconds = try await keepAlives.renew(lease, until: askedAt + deadline.milliseconds)
         } catch {
             throw RegistryError(error)
         }
         guard seconds > 0 else { return nil }
-        registry.setMirroredLease(lease, seconds: seconds, of: seconds)
+        registry.setMirroredLease(lease, seconds: seconds, of: seconds, age: clock.monotonicMilliseconds() - askedAt)
         return seconds
     }
 
