@@ -19,6 +19,51 @@ struct NoticePlannerTests {
         #expect(notices.count == 3)
     }
 
+    /// Follows one subject, and stores each event as a sender would.
+    private struct Timeline {
+        var planner = NoticePlanner(limit: 10)
+        var notices: [String: Notice] = [:]
+        var time: Int64 = 1_000_000
+
+        /// Returns the detail of each event.
+        mutating func observe(_ incident: Incident?, hasNoSite: Bool = false, seconds: Int = 60) -> [String] {
+            let incidents = incident.map { [$0.key: $0] } ?? [:]
+            return (0..<seconds).flatMap { _ in
+                time += 1_000
+                let observation = Observation(incidents: incidents, hasNoSite: { _ in hasNoSite })
+                planner.update(observation, notices: notices, now: Moment(monotonic: time, unix: time))
+                let events = planner.dueEvents(sentAt: time)
+                for event in events { notices[event.incident.key] = Notice(event.bytes) }
+                return events.map(\.incident.detail)
+            }
+        }
+    }
+
+    @Test("Each change of a failover's site is an event, unless the service is flapping")
+    func changingSite() {
+        func site(_ name: String) -> Incident { Incident(.siteFailover, name: "web", detail: name) }
+        var timeline = Timeline()
+        #expect(timeline.observe(nil, hasNoSite: true) == [])
+        #expect(timeline.observe(site("west")) == ["west"])
+        #expect(timeline.observe(site("north"), seconds: 20) + timeline.observe(site("west")) == [])
+        #expect(timeline.observe(nil, hasNoSite: true, seconds: 120) == [""])
+        #expect(timeline.observe(site("north")) == ["north"])
+        #expect(timeline.observe(site("west"), seconds: 590) == [])
+        #expect(timeline.observe(site("west")) == ["west"])
+    }
+
+    @Test("An outage is reported with its latest reason, and not again after a drain")
+    func sameOutage() {
+        func down(_ reason: String, since: Int64) -> Incident {
+            Incident(.serviceDown, name: "web", detail: reason, since: since)
+        }
+        var timeline = Timeline()
+        #expect(timeline.observe(down("starting", since: 5), seconds: 10) == [])
+        #expect(timeline.observe(down("critical", since: 6)) == ["critical"])
+        #expect(timeline.observe(nil) + timeline.observe(down("critical", since: 6)) == [])
+        #expect(timeline.observe(down("again", since: timeline.time)) == ["again"])
+    }
+
     @Test("A failure counts as the cause of a drained service only if it came last, and within the limit")
     func hiddenFailures() throws {
         let registry = try WebhookFixture().registry

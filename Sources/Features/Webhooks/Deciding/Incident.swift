@@ -2,7 +2,7 @@ import RegistryStore
 
 /// Something that is wrong and that the webhooks should learn of, such as a service that is down.
 struct Incident: Equatable, Sendable {
-    /// The raw value is the type of the event that reports the incident.
+    /// The raw values are stored in the notices.
     enum Kind: String, CaseIterable, Sendable {
         case serviceDown = "service_down"
         case siteFailover = "site_failover"
@@ -15,7 +15,7 @@ struct Incident: Equatable, Sendable {
     let namespace: String
     /// The service or the node, or a text that identifies a credential.
     let name: String
-    /// The reason, the site after a failover, or the description of a credential.
+    /// The reason, the description of a credential, or the site after a failover, which is empty once none is left.
     var detail: String
     /// When it began, in Unix milliseconds, or 0 if that is unknown.
     var since: Int64
@@ -30,6 +30,9 @@ struct Incident: Equatable, Sendable {
         self.since = since
         key = SHA256.hex(Array("\(kind.rawValue)\n\(namespace)\n\(name)".utf8), digits: 24)
     }
+
+    /// The part of `detail` whose change is another event.
+    var site: String { kind == .siteFailover ? detail : "" }
 }
 
 /// What a node knows about incidents at one point in time.
@@ -42,6 +45,17 @@ struct Observation: Sendable {
     var isIsolated: Bool = false
     /// Whether the subject of an earlier incident works again. False if it was removed, or if the node cannot tell.
     var hasRecovered: @Sendable (Incident) -> Bool = { _ in false }
+    /// Whether a service that has failed over, and has not recovered, has no site left.
+    var hasNoSite: @Sendable (_ service: String) -> Bool = { _ in false }
+
+    /// Adds the reported failovers that have lost their site. A service that never had one is no incident.
+    mutating func addLostFailovers(among notices: [String: Notice]) {
+        for (key, notice) in notices where notice.isOpen && notice.incident.kind == .siteFailover {
+            let incident: Incident = notice.incident
+            guard incidents[key] == nil, !hasRecovered(incident), hasNoSite(incident.name) else { continue }
+            incidents[key] = Incident(.siteFailover, namespace: incident.namespace, name: incident.name)
+        }
+    }
 }
 
 /// Finds the incidents for the senders.

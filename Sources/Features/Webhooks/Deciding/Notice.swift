@@ -26,16 +26,17 @@ extension Notice {
         func number(_ name: String) -> Int64 { min(max(json.member(name)?.int64Value ?? 0, 0), 1 << 47) }
         self.init(
             incident: Incident(
-                kind, namespace: json.text("namespace"), name: json.text("name"), since: number("since")),
+                kind, namespace: json.text("namespace"), name: json.text("name"), detail: json.text("site"),
+                since: number("since")),
             isOpen: json.member("open")?.boolValue == true, time: number("time"), outages: Int(number("outages")))
     }
 
-    /// Omits the incident's detail, which a recovery does not repeat.
+    /// Omits the incident's reason, which a recovery does not repeat.
     var bytes: [UInt8] {
         let json: JSONValue = [
             "type": .string(incident.kind.rawValue), "namespace": .string(incident.namespace),
             "name": .string(incident.name), "since": .integer(Int(incident.since)), "open": .bool(isOpen),
-            "time": .integer(Int(time)), "outages": .integer(outages),
+            "time": .integer(Int(time)), "outages": .integer(outages), "site": .string(incident.site),
         ]
         return json.serialized()
     }

@@ -5,7 +5,7 @@ import RegistryStore
 struct NoticePlanner: Sendable {
     /// An event that is due once its state has lasted long enough.
     private struct Pending {
-        let notice: Notice
+        var notice: Notice
         /// The time of the notice that it follows, or 0.
         let previousTime: Int64
         /// In monotonic milliseconds, like `lastSeen`.
@@ -44,6 +44,8 @@ struct NoticePlanner: Sendable {
 
     /// - Parameter notices: By the key of their incident.
     mutating func update(_ observation: Observation, notices: [String: Notice], now: Moment) {
+        var observation: Observation = observation
+        observation.addLostFailovers(among: notices)
         // A notice that has changed shows that another node has sent the event.
         pending = pending.filter { key, event in notices[key].map { $0.time <= event.previousTime } ?? true }
         absences = absences.filter { notices[$0]?.time == $1.noticeTime && ($1.endsOutage || $1.end == updated) }
@@ -52,7 +54,7 @@ struct NoticePlanner: Sendable {
         omitted = observation.omitted
         var room: Int = limit - pending.values.count(where: \.notice.isOpen)
         for (key, incident) in observation.incidents where pending[key] == nil {
-            guard notices[key]?.isOpen != true || absences[key]?.endsOutage == true else { continue }
+            guard notices[key].map({ isNews(incident, after: $0) }) ?? true else { continue }
             room -= 1
             if room < 0 { omitted += 1 } else { pending[key] = Self.opening(incident, after: notices[key], now: now) }
         }
@@ -65,15 +67,25 @@ struct NoticePlanner: Sendable {
         }
     }
 
+    private func isNews(_ incident: Incident, after notice: Notice) -> Bool {
+        guard notice.isOpen, notice.incident.site == incident.site else { return true }
+        // A drain can hide an outage for a while.
+        let wasReported: Bool = incident.since != 0 && incident.since < notice.time
+        return absences[incident.key]?.endsOutage == true && !wasReported
+    }
+
     /// Returns the event as of this update, or nil if it no longer applies.
     private func following(_ event: Pending, _ observation: Observation) -> Pending? {
-        let isInProgress: Bool = observation.incidents[event.notice.incident.key] != nil
-        if event.notice.isOpen ? isInProgress : !isInProgress && observation.hasRecovered(event.notice.incident) {
-            var seen: Pending = event
-            seen.lastSeen = updated
-            return seen
+        let current: Incident? = observation.incidents[event.notice.incident.key]
+        var seen: Pending = event
+        seen.lastSeen = updated
+        guard event.notice.isOpen else {
+            return current == nil && observation.hasRecovered(event.notice.incident) ? seen : nil
         }
-        guard event.notice.isOpen else { return nil }
+        if let current {
+            seen.notice.incident.detail = current.detail
+            return current.site == event.notice.incident.site ? seen : nil
+        }
         // A brief recovery, as in a crash loop, does not end an outage.
         if updated - event.lastSeen < Self.recoveryMilliseconds { return event }
         // An outage that has lasted long enough is still reported after its end. An isolated node may have been wrong
@@ -85,9 +97,11 @@ struct NoticePlanner: Sendable {
         var incident: Incident = incident
         if incident.since == 0 { incident.since = now.unix }
         let earlier: Int = previous.map { now.unix - $0.time < Notice.seriesMilliseconds ? $0.outages : 0 } ?? 0
+        let movesOften: Bool = previous.map { $0.isOpen && $0.isFlapping && $0.incident.site != incident.site } ?? false
+        let delay: Int64 = movesOften && earlier > 0 ? flappingRecoveryMilliseconds : incidentMilliseconds
         return Pending(
             notice: Notice(incident: incident, isOpen: true, time: 0, outages: earlier + 1),
-            previousTime: previous?.time ?? 0, due: now.monotonic + incidentMilliseconds, lastSeen: now.monotonic)
+            previousTime: previous?.time ?? 0, due: now.monotonic + delay, lastSeen: now.monotonic)
     }
 
     private static func closing(_ open: Notice, now: Moment) -> Pending {

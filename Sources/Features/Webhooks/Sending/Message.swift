@@ -13,11 +13,9 @@ struct Message: Sendable {
 
     /// - Parameter time: In Unix milliseconds.
     init(_ notices: [Notice], node: String, time: Int64) {
-        let groups: [[Notice]] = [true, false].flatMap { isOpen in
-            Incident.Kind.allCases.map { kind in
-                notices.filter { $0.incident.kind == kind && $0.isOpen == isOpen }
-                    .sorted { ($0.incident.namespace, $0.incident.name) < ($1.incident.namespace, $1.incident.name) }
-            }
+        let groups: [[Notice]] = EventType.allCases.map { type in
+            notices.filter { EventType($0) == type }
+                .sorted { ($0.incident.namespace, $0.incident.name) < ($1.incident.namespace, $1.incident.name) }
         }
         let shares: [Int] = FairShares.divide(Self.maxEvents, among: groups.map(\.count))
         let events: [JSONValue] = zip(groups, shares).flatMap { $0.prefix($1).map(\.event) }
@@ -48,17 +46,40 @@ struct Message: Sendable {
     private static func lines(for group: [Notice]) -> [String] {
         guard let first = group.first, group.count > maxNamed else { return group.map(\.sentence) }
         let what: String =
-            switch (first.incident.kind, first.isOpen) {
-            case (.serviceDown, true): "services are down"
-            case (.serviceDown, false): "services have recovered"
-            case (.siteFailover, true): "services have failed over to another site"
-            case (.siteFailover, false): "services resolve to their own site again"
-            case (.nodeLost, true): "nodes do not respond"
-            case (.nodeLost, false): "nodes have recovered"
-            case (.credentialExpiring, _): "credentials expire soon"
+            switch EventType(first) {
+            case .serviceDown: "services are down"
+            case .serviceRecovered: "services have recovered"
+            case .siteFailover: "services have failed over to another site"
+            case .siteFailoverLost: "services have no site left to fail over to"
+            case .siteFailback: "services resolve to their own site again"
+            case .nodeLost: "nodes do not respond"
+            case .nodeRecovered: "nodes have recovered"
+            case .credentialExpiring: "credentials expire soon"
             }
         let names: String = group.prefix(maxNamed).map(\.subject).joined(separator: ", ")
         return ["\(group.count) \(what): \(names) and \(group.count - maxNamed) more."]
+    }
+}
+
+/// In the order in which a message lists them.
+private enum EventType: String, CaseIterable {
+    case serviceDown = "service_down"
+    case siteFailoverLost = "site_failover_lost"
+    case siteFailover = "site_failover"
+    case nodeLost = "node_lost"
+    case credentialExpiring = "credential_expiring"
+    case serviceRecovered = "service_recovered"
+    case siteFailback = "site_failback"
+    case nodeRecovered = "node_recovered"
+
+    init(_ notice: Notice) {
+        switch notice.incident.kind {
+        case .serviceDown: self = notice.isOpen ? .serviceDown : .serviceRecovered
+        case .siteFailover where !notice.isOpen: self = .siteFailback
+        case .siteFailover: self = notice.incident.site.isEmpty ? .siteFailoverLost : .siteFailover
+        case .nodeLost: self = notice.isOpen ? .nodeLost : .nodeRecovered
+        case .credentialExpiring: self = .credentialExpiring
+        }
     }
 }
 
@@ -72,15 +93,15 @@ extension Notice {
     fileprivate var sentence: String {
         let since: String = CivilTime(unixMilliseconds: incident.since).rfc3339
         let sentence: String =
-            switch (incident.kind, isOpen) {
-            case (.serviceDown, true):
-                "Service \(subject) has been down since \(since): \(ChatText.code(incident.detail))."
-            case (.serviceDown, false): "Service \(subject) has recovered."
-            case (.siteFailover, true): "Service \(subject) has failed over to site \(ChatText.code(incident.detail))."
-            case (.siteFailover, false): "Service \(subject) resolves to its own site again."
-            case (.nodeLost, true): "Node \(subject) has not responded since \(since)."
-            case (.nodeLost, false): "Node \(subject) has recovered."
-            case (.credentialExpiring, _): "Replace this credential: \(subject)."
+            switch EventType(self) {
+            case .serviceDown: "Service \(subject) has been down since \(since): \(ChatText.code(incident.detail))."
+            case .serviceRecovered: "Service \(subject) has recovered."
+            case .siteFailover: "Service \(subject) has failed over to site \(ChatText.code(incident.site))."
+            case .siteFailoverLost: "Service \(subject) has no site left to fail over to."
+            case .siteFailback: "Service \(subject) resolves to its own site again."
+            case .nodeLost: "Node \(subject) has not responded since \(since)."
+            case .nodeRecovered: "Node \(subject) has recovered."
+            case .credentialExpiring: "Replace this credential: \(subject)."
             }
         guard isOpen, isFlapping else { return sentence }
         let minutes: Int64 = NoticePlanner.flappingRecoveryMilliseconds / 60_000
@@ -89,17 +110,17 @@ extension Notice {
 
     fileprivate var event: JSONValue {
         let service: [(String, String)] = [("namespace", incident.namespace), ("service", incident.name)]
-        let (type, fields): (String, [(String, String)]) =
-            switch (incident.kind, isOpen) {
-            case (.serviceDown, true): (incident.kind.rawValue, service + [("reason", incident.detail)])
-            case (.serviceDown, false): ("service_recovered", service)
-            case (.siteFailover, true): (incident.kind.rawValue, service + [("site", incident.detail)])
-            case (.siteFailover, false): ("site_failback", service)
-            case (.nodeLost, true): (incident.kind.rawValue, [("node", incident.name)])
-            case (.nodeLost, false): ("node_recovered", [("node", incident.name)])
-            case (.credentialExpiring, _): (incident.kind.rawValue, [("reason", incident.detail)])
+        let fields: [(String, String)] =
+            switch EventType(self) {
+            case .serviceDown: service + [("reason", incident.detail)]
+            case .siteFailover: service + [("site", incident.site)]
+            case .serviceRecovered, .siteFailoverLost, .siteFailback: service
+            case .nodeLost, .nodeRecovered: [("node", incident.name)]
+            case .credentialExpiring: [("reason", incident.detail)]
             }
-        let texts = [("type", type)] + fields + [("since", CivilTime(unixMilliseconds: incident.since).rfc3339)]
+        let texts: [(String, String)] =
+            [("type", EventType(self).rawValue)] + fields
+            + [("since", CivilTime(unixMilliseconds: incident.since).rfc3339)]
         return .object(texts.map { ($0, .string($1)) } + [("flapping", .bool(isFlapping))])
     }
 }

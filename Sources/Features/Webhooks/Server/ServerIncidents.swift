@@ -86,6 +86,10 @@ final class ServerIncidents: IncidentSource {
             case .credentialExpiring: false
             }
         }
+        observation.hasNoSite = { [view, policies = view.siteFailovers] service in
+            failovers[service] == nil
+                && policies[service].flatMap { view.failoverGap(of: service, order: $0) }?.followsAnySite == true
+        }
         return observation
     }
 
