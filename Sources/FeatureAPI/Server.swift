@@ -62,6 +62,8 @@ package final class Server {
     /// Returns the outages of a tenant as the store has them, without the check results that only this node has seen.
     @Supplied package var listOutages: @Sendable (Namespace) async throws(APIError) -> [ServiceOutage] = { _ in [] }
     @Supplied package var backupSections: [StoredAPI: any BackupSection] = [:]
+    /// Returns whether other sites may resolve a service of the default namespace.
+    @Supplied package var isExported: @Sendable (_ service: String) -> Bool = { _ in false }
     @Supplied package var makeExportDetails: @Sendable () -> (any ExportDetails)? = { nil }
 
     private var parts: [(stage: PartStage, part: any ServerPart)] = []

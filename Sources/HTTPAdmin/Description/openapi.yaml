@@ -1663,7 +1663,7 @@ components:
     ClientReport:
       type: object
       additionalProperties: false
-      required: [service_name, registered, clients, truncated, scope, observed_since, nodes, unavailable, warnings]
+      required: [service_name, registered, exported, clients, truncated, scope, observed_since, nodes, unavailable, warnings]
       properties:
         <<: &coverage
           scope: {type: string, enum: [cluster, node], description: 'With etcd or Redis, a node reports only its own lookups'}
@@ -1691,6 +1691,7 @@ components:
           warnings: {type: array, items: {type: string}, description: 'Why clients may be missing'}
         service_name: {type: string}
         registered: {type: boolean, description: 'Whether the service has instances now'}
+        exported: {type: boolean, description: 'Whether other sites may resolve the service. Their lookups are not included'}
         truncated: {type: boolean, description: 'Whether older clients were omitted'}
         clients:
           type: array

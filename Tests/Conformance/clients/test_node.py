@@ -41,7 +41,7 @@ class Names(ClientTest):
 
     def test_an_alias_counts_for_its_target(self):
         zone = self.directory() / "corp.zone"
-        aliases = {"sql": f"DB.{DOMAIN}.", "*.all": "sql", "old": f"old.{DOMAIN}.", "loop": "loop", "out": "db.example."}
+        aliases = {"sql": f"DB.{DOMAIN}.", "*.all": "sql", "old": f"old.{DOMAIN}.", "loop": "loop", "out": "db.test."}
         records = "".join(f"{name} CNAME {target}\n" for name, target in aliases.items())
         zone.write_text(f"$TTL 60\n@ SOA ns root 1 60 60 60 60\n@ NS ns\nns A 10.0.0.53\n{records}")
         node = self.server("--zone", f"corp.test={zone}", "--consul-domain", "consul")
@@ -182,7 +182,6 @@ class Reads(ClientTest):
         others = [
             "/api/v1/instances",
             "/eureka/apps",
-            "/v1/health/service/web?dc=west",
             "/ui/service?name=web",
             "/api/v1/lookup?name=web.skydns.local",
         ]

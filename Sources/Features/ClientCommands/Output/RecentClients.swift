@@ -7,8 +7,8 @@ import ServerRuntime
 enum RecentClients {
     private static let maxNamed: Int = 3
 
-    /// Prints one line on standard error if clients are known, or if some nodes could not be asked. It prints nothing
-    /// if no server records clients.
+    /// Prints one line on standard error if clients are known, or if some nodes or sites could not be asked. It prints
+    /// nothing if no server records clients.
     static func mention(of service: String, with api: APIClient, _ options: ClientOptions) async {
         guard let (reports, failures) = try? await api.clientReports(of: service, deadline: .seconds(5)) else { return }
         let rows: [JSONValue] = reports.flatMap { $0.elements("clients") }.sorted {
@@ -20,6 +20,7 @@ enum RecentClients {
         }
         let absent: [String] =
             failures.map(\.node) + reports.flatMap { $0.elements("unavailable") }.map { $0.text("node") }
+            + (reports.contains { $0.member("exported") == true } ? ["other sites"] : [])
         var clauses: [String] = clients.isEmpty ? [] : ["\(service) was recently looked up by \(list(clients))"]
         if !absent.isEmpty { clauses.append("the lookups of \(service) at \(list(absent)) are unknown") }
         guard !clauses.isEmpty else { return }

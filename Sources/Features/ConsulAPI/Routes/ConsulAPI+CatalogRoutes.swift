@@ -46,7 +46,7 @@ extension ConsulAPI {
             "/v1/catalog/node-services/{name...}", "GetNode", needing: "Missing node name", ofNode,
             catalog.nodeServices)
         read("/v1/health/service/{name...}", "GetHealth", needing: "Missing service name", ofService, catalog.health)
-        routes.declare("ConsulGetService", "ConsulGetHealth", readingService: localService)
+        routes.declare("ConsulGetService", "ConsulGetHealth", readingService: { $0.parameters[0] })
         read("/v1/health/checks/{name...}", "GetChecks", needing: "Missing service name", ofService, catalog.checks)
         read("/v1/health/node/{name...}", "GetNodeChecks", needing: "Missing node name", ofNode, catalog.nodeChecks)
         read("/v1/health/state/{name...}", "GetState", needing: "Missing check state", ofState, catalog.state)
@@ -54,14 +54,5 @@ extension ConsulAPI {
             let names: [String] = [agent.datacenter] + agent.remoteDatacenters(for: request.namespace)
             return try .consul(.array(names.map(JSONValue.string)), request)
         }
-    }
-
-    /// Returns the service in the path, unless the request is for another datacenter.
-    private func localService(_ invocation: Invocation) -> String? {
-        let call: HTTPCall = invocation.call
-        let options = QueryOptions(items: call.query.flatMap(URLText.queryItems) ?? [], headers: call.headers)
-        let isLocal: Bool =
-            options.datacenter.map { $0.isEmpty || $0.lowercased() == agent.datacenter.lowercased() } ?? true
-        return isLocal ? invocation.parameters[0] : nil
     }
 }

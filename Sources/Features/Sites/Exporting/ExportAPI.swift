@@ -53,6 +53,11 @@ final class ExportAPI: ServerPart, Service {
         warnings = WarningLimiter(now: view.clock.monotonicMilliseconds)
     }
 
+    func exports(_ service: String) -> Bool {
+        let scope = TokenScope(services: patterns.withLock { $0 }, keyPrefixes: [], isReadOnly: true)
+        return site != nil && scope.includes(service: service.lowercased())
+    }
+
     func addRoutes(to routes: inout RouteTable<Operation>) {
         let operation = Operation("FollowSite", access: .tenant) { [self] invocation async throws(APIError) in
             try open(for: invocation.namespace, maxIsolation: Self.maxIsolation(invocation.call))

@@ -51,6 +51,7 @@ package struct SitesFeature: Feature {
             store?.status.staleSeconds == nil ? cluster?.isolationReason : "this node is out of sync with its store"
         }
         api.addRoutes(to: &server.http.routes)
+        server.isExported = { api.exports($0) }
         let peers = PeerSitesPart(configuration, context: server.context, view: view)
         server.http.status.peerSites = { peers.summaries }
         server.add(api)

@@ -77,8 +77,7 @@ struct NameClassifier {
         if let provided = zone.authority.scheme as? ProvidedDomain {
             candidates = provided.provider.service(of: labels.map(Self.text)).map { [Array($0.utf8)] } ?? []
         } else if let scheme = zone.authority.scheme {
-            let other: [UInt8] = scheme.registryName(for: name, in: view.domains) ?? name
-            candidates = other == name ? [] : TreeName.labels(of: other).prefix(1).map(Array.init)
+            candidates = serviceLabel(of: name, in: zone, scheme).map { [$0] } ?? []
         } else {
             candidates = Self.serviceCandidates(labels)
         }
@@ -93,9 +92,23 @@ struct NameClassifier {
         return (isInstance ? candidates[1] : first, true)
     }
 
+    /// A scheme translates only the names of this site, so this also tries without the last one or two labels, as in
+    /// `web.service.west.dc.consul`.
+    private func serviceLabel(of name: [UInt8], in zone: ServedZone, _ scheme: any NameScheme) -> Label? {
+        let labels: [Label] = Self.labels(of: name, before: name.count - zone.authority.apex.count)
+        for count in 0...2 {
+            let local: [UInt8] = TreeName.join(labels.dropLast(count), under: zone.authority.apex)
+            guard let plain = scheme.registryName(for: local, in: view.domains), plain != local else { continue }
+            return TreeName.labels(of: plain).first.map(Array.init)
+        }
+        return nil
+    }
+
     /// Returns the labels of the plain name that a name selects from.
     private static func serviceCandidates(_ labels: [Label]) -> [Label] {
         func isOne(_ label: Label, of texts: String...) -> Bool { texts.contains { label.elementsEqual($0.utf8) } }
+        // The SRV target of another site's instance is `ID.SERVICE.SITE.site.dns`.
+        if labels.count > 3, labels.suffix(2).map(text) == ["site", "dns"] { return [labels[labels.count - 4]] }
         if let marker = labels.prefix(2).firstIndex(where: {
             isOne($0, of: GeneratedName.zoneLabel, GeneratedName.siteLabel)
         }) {

@@ -29,7 +29,7 @@ struct ClientReport: Sendable {
     var json: JSONValue {
         let fields: [(String, JSONValue)] = [
             ("service_name", .string(service)), ("registered", .bool(isRegistered)),
-            ("clients", .array(clients.map(\.json))),
+            ("exported", .bool(coverage.isExported)), ("clients", .array(clients.map(\.json))),
             ("truncated", .bool(isTruncated)),
         ]
         return .object(fields + coverage.fields)

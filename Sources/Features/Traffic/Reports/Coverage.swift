@@ -17,6 +17,8 @@ struct Coverage: Sendable {
     var observedSince: Int64
     var nodes: [Node]
     var unavailable: [(node: String, reason: String)] = []
+    /// Whether other sites may resolve the service of the report.
+    var isExported: Bool = false
 
     /// Returns false if the other report comes from a node that is already included.
     mutating func merge(_ other: Coverage) -> Bool {
@@ -24,6 +26,7 @@ struct Coverage: Sendable {
         {
             return false
         }
+        isExported = isExported || other.isExported
         observedSince = max(observedSince, other.observedSince)
         nodes = (nodes + other.nodes).sorted { $0.name < $1.name }
         return true
@@ -40,6 +43,7 @@ struct Coverage: Sendable {
         if unavailable.count > 5 {
             absent.append("The lookups at \(unavailable.count - 5) more nodes are not included.")
         }
+        if isExported { absent.append("The service is exported, and the lookups at other sites are not included.") }
         return absent + warning(\.evictedAt, "evicted rows to stay within the memory for them")
             + warning(\.droppedAt, "received too many new names or clients to record them all")
     }
@@ -74,6 +78,7 @@ extension Coverage {
                     name: $0.text("node"), startedAt: $0.time("started_at") ?? since, evictedAt: $0.time("evicted_at"),
                     droppedAt: $0.time("dropped_at"))
             },
-            unavailable: json.elements("unavailable").map { ($0.text("node"), $0.text("reason")) })
+            unavailable: json.elements("unavailable").map { ($0.text("node"), $0.text("reason")) },
+            isExported: json.member("exported") == true)
     }
 }

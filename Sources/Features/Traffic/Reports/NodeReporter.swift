@@ -7,12 +7,13 @@ struct NodeReporter: Sendable {
     /// The most services that are named for one address, and the most instances that are read to find them.
     private static let maxServices: Int = 20
     private static let maxInstances: Int = 2_000
-    /// These mean another machine on each node. A client on a Unix socket has the unspecified address.
+    /// These mean another machine on each node.
     private static let localAddresses: [IPAddress] = [IPAddress(ipv4: 0x7f00_0001), IPAddress(high: 0, low: 1)]
 
     let recorder: TrafficRecorder
     /// The addresses under which the services on this machine are registered.
     let ownAddresses: [IPAddress]
+    var isExported: @Sendable (_ service: String) -> Bool = { _ in false }
 
     private var registry: Registry { recorder.registry }
 
@@ -45,6 +46,7 @@ struct NodeReporter: Sendable {
             report.clients.append(client)
         }
         report.combineClients(limit: limit)
+        report.coverage.isExported = namespace == .default && isExported(service)
         for index in report.clients.indices { name(&report.clients[index], from: [namespace]) }
         return report
     }
@@ -84,9 +86,9 @@ struct NodeReporter: Sendable {
     // MARK: Rows
 
     private func client(_ caller: Caller, _ traits: CallerTraits, _ usage: Usage) -> ClientRow {
-        let address: IPAddress = caller.address == .unspecified ? Self.localAddresses[0] : caller.address
-        return ClientRow(
-            address: address.description, node: Self.localAddresses.contains(address) ? registry.node : nil,
+        ClientRow(
+            address: caller.address.description,
+            node: Self.localAddresses.contains(caller.address) ? registry.node : nil,
             subject: caller.subject, traits: traits, usage: usage)
     }
 

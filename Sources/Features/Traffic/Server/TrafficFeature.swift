@@ -41,7 +41,7 @@ package struct TrafficFeature: Feature {
     package func start(_ server: Server, _ services: SharedServices) {
         recorder?.attach(to: services.dns.view, resolveAlias: server.http.resolveServiceAlias)
         let reporter: NodeReporter? = recorder.map {
-            NodeReporter(recorder: $0, ownAddresses: server.plan.ownAddresses)
+            NodeReporter(recorder: $0, ownAddresses: server.plan.ownAddresses, isExported: server.isExported)
         }
         let api = TrafficAPI(reporter: reporter) { [cluster = server.cluster] in await cluster?.requestPeers() ?? [] }
         if reporter != nil { server.cluster?.serve(TrafficAPI.topic) { api.respond(toPeer: $0) } }
