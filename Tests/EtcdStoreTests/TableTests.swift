@@ -47,7 +47,7 @@ struct TableTests {
     @Test("The time that a new leader adds to a lease does not change its length")
     func extendedLease() {
         _ = table.replace([value("a", 2, lease: 9)], revision: 2, restarts: true)
-        table.registry.setMirroredLease(LeaseID(9), seconds: 34, of: 30)
+        table.registry.setMirroredLease(LeaseID(9), seconds: 34, of: 30, age: 0)
         #expect(table.registry.lease(LeaseID(9))?.lengthMilliseconds == 30_000)
     }
 
