@@ -62,6 +62,16 @@ class ClusterDNSTest(ResolverTest):
     def wait_for_answer(self, server, name, expected, record_type="A"):
         wait_for(lambda: resolve(server, name, record_type) == expected, f"{name} is {expected}")
 
+    def test_lookups_count_for_their_service(self):
+        server = self.server(*self.flags, "--kubernetes-dns-server", self.api.url)
+        misses = ["db.test.empty.svc", "example.com.test.svc", "example.com.svc", "example.com"]
+        for name in ["db.test.svc", "a.db.test.svc", "_sql._tcp.db.test.svc", "web.test.svc", "bd.test.svc", *misses]:
+            resolve(server, name)
+        (client,) = server.call("GET", "/api/v1/services/db/clients")["clients"]
+        self.assertEqual(client["lookups"], 3)
+        missing = server.call("GET", "/api/v1/traffic")["missing_names"]
+        self.assertEqual([row["name"] for row in missing], ["bd.test.svc.cluster.local"])
+
     def test_records_and_changes(self):
         def respond(query):
             name, is_pointer = query["qs"][0][0], query["qs"][0][1] == 12

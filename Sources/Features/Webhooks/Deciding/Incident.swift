@@ -48,7 +48,7 @@ struct Observation: Sendable {
     /// Whether a service that has failed over, and has not recovered, has no site left.
     var hasNoSite: @Sendable (_ service: String) -> Bool = { _ in false }
 
-    /// Adds the reported failovers that have lost their site. A service that never had one is no incident.
+    /// Adds the reported failovers that have lost their site. A service that never had a site is ignored.
     mutating func addLostFailovers(among notices: [String: Notice]) {
         for (key, notice) in notices where notice.isOpen && notice.incident.kind == .siteFailover {
             let incident: Incident = notice.incident
