@@ -29,7 +29,7 @@ slow_files=(
     health/test_{cluster,commands,confirmation,full_node,holders,lagging_node,members,negative_ttl}
     health/test_{restore,returning_node,run,skewed_witnesses,stores,upgrade}
     integrations/test_{scoped_upgrade,upgrade}
-    clients/test_floods
+    clients/test_{floods,upgrade}
     locality/test_upgrade
     setup/test_node_drills
     sites/test_upgrade
